@@ -40,12 +40,12 @@ namespace {
 constexpr base::Duration kBindGrace = std::chrono::milliseconds(1500);
 constexpr base::Duration kSendGrace = std::chrono::milliseconds(400);
 constexpr base::Duration kTraceGrace = std::chrono::milliseconds(200);
-// Between two decisions there are milliseconds; a thread that hangs is for /livez to tell.
+// How long a debug page waits. A decision takes milliseconds, and /livez reports a hung thread.
 constexpr base::Duration kDebugPatience = std::chrono::seconds(5);
 // Sender threads: a call to a healthy API server takes a few milliseconds, so eight of them carry
 // more binds than one API server takes.
 constexpr int kSenders = 8;
-// Extenders take longer, and fewer calls at once.
+// Extenders are slower than the API server, and accept fewer concurrent calls.
 constexpr int kExtenderSenders = 4;
 
 scheduling::SchedulerOptions schedulerOptions(const config::SchedulerConfig& config) {
@@ -89,10 +89,10 @@ class App::Impl {
   void endScheduling();
   void startExtenders();
   void startWebhook();
-  // From the configuration's own thread.
+  // Called on the thread that reloads the configuration.
   base::Status reconfigure(const config::SchedulerConfig& config);
   void makeVersion();
-  // Pods are decided once this instance leads and knows the version whose behaviour it has.
+  // Sets `condition`. Scheduling starts once this instance leads and knows the emulated version.
   void decideOnce(std::atomic<bool>& condition);
 
   const Settings settings_;
@@ -336,7 +336,7 @@ base::Status App::Impl::reconfigure(const config::SchedulerConfig& config) {
   if (!clients->empty()) startExtenders();
   scheduling::SchedulerOptions options = schedulerOptions(config);
   if (needsWorkloads(options)) watches_->watchWorkloads();
-  // All of it between two decisions.
+  // The whole change is applied between two scheduling decisions.
   loop_->push(
       [this, options = std::move(options),
        clients = std::move(*clients)](scheduling::Scheduler& scheduler) mutable {
@@ -404,7 +404,7 @@ void App::Impl::elect(std::function<void()> on_lost) {
   const auto work = [this](const std::stop_token& stop) {
     base::log().info("leading: scheduling starts");
     decideOnce(leads_);
-    // The leader's work is the loop's; hold leadership until it is to end, then end it first.
+    // The loop does the leader's work. Wait for the stop, then end it while still leading.
     foundation_.clock().sleepUntil(base::SteadyTime::max(), stop);
     endScheduling();
   };

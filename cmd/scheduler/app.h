@@ -31,7 +31,7 @@ class App final : public program::Service {
   // Reads the configuration file at once instead of within a second.
   void reload() override;
 
-  // What it counts, for the documentation.
+  // Returns the metrics, from which their reference page is generated.
   [[nodiscard]] const serving::MetricsRegistry& metrics() const;
 
  private:

@@ -1,5 +1,5 @@
-// IdleGangGauges: the series that name the gangs below their minimum. Thread safe. The registry
-// must not render after its end.
+// IdleGangGauges: the series that name the gangs below their minimum. Thread safe. The metrics
+// registry must not be rendered after this object is destroyed.
 #pragma once
 
 #include <utility>

@@ -1,4 +1,4 @@
-// stowage-scheduler: flags and files -> Settings -> App -> run until a signal or a lost lease.
+// The entry point of stowage-scheduler, which runs until a signal arrives or the lease is lost.
 #include <cstdio>
 #include <string>
 #include <variant>

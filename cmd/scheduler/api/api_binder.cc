@@ -18,8 +18,8 @@ using scheduling::BindRequest;
 // limit is 34 s, so the bind may still succeed after that read. The watch then shows it.
 constexpr base::Duration kBindTimeout = std::chrono::seconds(20);
 
-// A 409 also comes when the pod already stands on our node: an earlier try got through, its answer
-// did not. Only a read can tell.
+// The API server also answers 409 if an earlier attempt has bound the pod to our node and its
+// response was lost. Only reading the pod shows whether that happened.
 BindOutcome lookAfterConflict(k8sclient::ApiClient& api, const BindRequest& request,
                               const std::stop_token& stop) {
   auto body = api.get(podPath(request.pod), {}, stop);
@@ -41,7 +41,7 @@ BindOutcome outcomeOf(const k8sclient::ApiError& error) {
     case base::Code::kConflict:
     case base::Code::kAlreadyExists:
       return BindOutcome::kConflict;
-    // An admission policy or webhook, or validation.
+    // These errors come from an admission policy, a webhook or validation.
     case base::Code::kForbidden:
     case base::Code::kInvalidArgument:
       return BindOutcome::kRejected;

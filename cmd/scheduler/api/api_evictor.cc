@@ -28,7 +28,7 @@ k8sclient::CallOptions callOptions() {
   return options;
 }
 
-// Whether the pod is there as ever; nullopt: no answer.
+// Whether the pod still exists, is terminating or is gone.
 enum class Presence { kThere, kLeaving, kGone };
 std::optional<Presence> lookAt(k8sclient::ApiClient& api, const PodRef& pod,
                                const std::stop_token& stop) {
@@ -80,7 +80,7 @@ class EvictionWrite final : public k8sclient::ObjectCall {
   EvictionWrite(Eviction eviction, k8sclient::ApiClient& api, const ApiEvictor::Evicted& done)
       : eviction_(std::move(eviction)), api_(api), done_(done) {}
 
-  // Of its own: two preemptors may have a common victim, and each wants its answer.
+  // Each call has a separate key: two preemptors may share a victim, and each needs an answer.
   [[nodiscard]] base::Symbol object() const override {
     return eviction_.preemptor.uid.str() + "/" + eviction_.victim.uid.str();
   }
@@ -102,7 +102,7 @@ class EvictionWrite final : public k8sclient::ObjectCall {
   }
 
  private:
-  // kGone in outcome_: there is nothing left to delete.
+  // Sets outcome_ to kGone if there is no pod left to delete.
   base::Status mark(const std::stop_token& stop) {
     for (int tries = 1;; ++tries) {
       base::Status written = writePodStatus(api_, *eviction_.mark, stop);
@@ -127,8 +127,8 @@ class EvictionWrite final : public k8sclient::ObjectCall {
       outcome_ = WriteOutcome::kGone;
       return {};
     }
-    // 409: another uid under that name, or a conflict that says nothing; no answer says nothing
-    // either.
+    // A 409 may mean that another pod has the name, or be an unrelated conflict. Like a missing
+    // response, it does not show whether the pod still exists.
     if (error.code == base::Code::kConflict || error.outcome_unknown) {
       const auto presence = lookAt(api_, eviction_.victim, stop);
       if (presence == Presence::kGone) outcome_ = WriteOutcome::kGone;

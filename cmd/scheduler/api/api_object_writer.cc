@@ -118,7 +118,7 @@ class ConditionalWrite final : public k8sclient::ObjectCall {
     answer_.error = "not sent";
   }
 
-  // Of its own: two pods may write to one object, and each wants its answer.
+  // Each call has a separate key: two pods may write to one object, and each needs an answer.
   [[nodiscard]] base::Symbol object() const override {
     const ObjectWrite& write = answer_.write;
     return write.pod.uid.str() + "/" + write.ns.str() + "/" + write.name.str() + "/" +
@@ -147,7 +147,7 @@ class ConditionalWrite final : public k8sclient::ObjectCall {
       answer_.unknown = body.error().outcome_unknown || body.error().http_status >= 500;
       return status;
     }
-    // The watch shows the versions of claims.
+    // The new version of a claim is not needed here, because the watch delivers it.
     auto version = writesClaim() ? std::string() : versionIn(*body);
     if (!version) {
       answer_.error = version.error().message();

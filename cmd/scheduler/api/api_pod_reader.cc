@@ -22,7 +22,7 @@ class PodRead final : public k8sclient::ObjectCall {
     options.lane = k8sclient::CallOptions::Lane::kFast;
     auto body = api_.get(podPath(pod_), options, stop);
     if (!body) {
-      // A proxy without a server behind it says 404 as well, and knows nothing of pods.
+      // A proxy without a backend also answers 404, which does not mean that the pod is gone.
       if (body.error().reason != "NotFound") return body.error().toStatus();
       found_.emplace(nullptr);
       return {};

@@ -16,7 +16,8 @@ inline constexpr const char* kPodReadCall = "pod_read";
 
 class ApiPodReader final : public scheduling::PodReader {
  public:
-  // nullopt: the read failed; a null pod: there is none of that name. On a sender thread.
+  // Called on a sender thread, with nullopt if the read failed and with null if the pod does not
+  // exist.
   using Done =
       std::function<void(const scheduling::PodRef&, const std::optional<kubeapi::PodPtr>&)>;
 

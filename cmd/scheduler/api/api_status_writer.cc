@@ -29,7 +29,7 @@ class StatusPatchWrite final : public k8sclient::ObjectCall {
     return writePodStatus(api_, patch_, stop);
   }
 
-  // The newer condition stands; a nomination that only the older one spoke of is kept.
+  // The newer condition wins. A nomination that only the older patch sets is kept.
   void absorb(const k8sclient::ObjectCall& older) override {
     const auto* before = dynamic_cast<const StatusPatchWrite*>(&older);
     if (before != nullptr && !patch_.nominated_node) {
@@ -41,7 +41,8 @@ class StatusPatchWrite final : public k8sclient::ObjectCall {
 
   void finished(k8sclient::CallEnd end, const base::Status& status) override {
     if (end != k8sclient::CallEnd::kExecuted || status.ok()) return;
-    // A pod that is gone needs no condition; everything else is said again at the next attempt.
+    // A deleted pod needs no condition. After other errors, the next scheduling attempt writes it
+    // again.
     if (status.code() == base::Code::kNotFound) return;
     base::log().warn(
         "could not write a pod's condition",

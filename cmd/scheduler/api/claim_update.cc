@@ -124,7 +124,7 @@ k8sclient::ApiResult<std::string> updateClaim(k8sclient::ApiClient& api, const s
                                 : path.substr(0, path.rfind('/'));
   auto claim = api.call(k8sclient::Method::kGet, whole, {}, k8sclient::kProtobuf, options, stop);
   if (!claim) {
-    // The server's words are protobuf too.
+    // The server's error message is also encoded as protobuf.
     if (const int status = claim.error().http_status; status != 0)
       claim.error().message = "cannot get the claim: HTTP " + std::to_string(status);
     return claim;

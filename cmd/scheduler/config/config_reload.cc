@@ -41,8 +41,8 @@ std::string fileText(const std::string& file, std::string& error) {
   return {};
 }
 
-// What the configuration does not say but names, with what is in it: certificates are renewed in
-// their files, and an extender's client reads them when it is made.
+// Returns the contents of the files that the extenders' configuration names. Certificates are
+// renewed in place, and a client reads them only when it is created.
 std::string extenderFiles(const config::SchedulerConfig& config) {
   std::string out;
   for (const config::ExtenderConfig& extender : config.extenders) {
@@ -126,7 +126,7 @@ bool ConfigReload::lookLocked() {
   if (source_.file.empty()) return false;
   std::string error;
   std::string text = fileText(source_.file, error);
-  // What is seen of a file that cannot be read is the reason.
+  // If the file cannot be read, the error takes the place of its text in the comparison.
   const std::string seen = error.empty() ? text : error;
   const bool due = !refusal_.empty() && clock_.now() - refused_at_ >= kAfterRefusal;
   std::string files;
@@ -181,7 +181,7 @@ void ConfigReload::take(config::SchedulerConfig next) {
 
 void ConfigReload::refuse(const std::string& why) {
   refused_at_ = clock_.now();
-  if (std::exchange(refusal_, why) == why) return;  // said once
+  if (std::exchange(refusal_, why) == why) return;  // Each refusal is reported once.
   base::log().error("the changed configuration is refused; the old one stays in use",
                     {{"file", source_.file}, {"error", why}});
   {

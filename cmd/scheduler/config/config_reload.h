@@ -26,9 +26,9 @@ void logNotices(const config::SchedulerConfig& config);
 class ConfigReload {
  public:
   struct Source {
-    std::string file;  // empty: there is nothing to follow
+    std::string file;  // If it is empty, nothing is reloaded.
     config::ConfigOverrides overrides;
-    std::string text;  // what it had when the program started
+    std::string text;  // The file's content when the program started.
   };
   // Applies the new configuration from the next decision on. An error: the old one stays.
   using Apply = std::function<base::Status(const config::SchedulerConfig&)>;
@@ -42,10 +42,10 @@ class ConfigReload {
   // watch notices.
   void start();
   void stop();
-  // Reads the file now; true when it has changed since the last look, or was refused a while ago:
-  // what it names (a certificate, say) may have come since.
+  // Reads the file now. Returns true if it has changed, or was refused a while ago: a file that it
+  // names, such as a certificate, may have appeared since.
   bool look();
-  // Takes the file as if it had changed, with what it names.
+  // Reloads the file and the files that it names, even if they have not changed.
   void readAgain();
   // The configuration in use as YAML, with a comment on what became of the last change. Plugins
   // are listed as by a kube-scheduler with these features.
@@ -70,7 +70,7 @@ class ConfigReload {
   std::string last_seen_ GUARDED_BY(looking_);
   // Certificates of extenders, which the file only names.
   std::string last_files_ GUARDED_BY(looking_);
-  std::string refusal_ GUARDED_BY(looking_);  // why that was refused; empty: it was not
+  std::string refusal_ GUARDED_BY(looking_);  // Why the file was last refused, or "".
   base::SteadyTime refused_at_ GUARDED_BY(looking_) = {};
   mutable base::Mutex mutex_;
   config::SchedulerConfig in_use_ GUARDED_BY(mutex_);

@@ -27,7 +27,7 @@ constexpr base::Duration kVersionTimeout = std::chrono::seconds(5);
 // API server that has just started refuses for a moment what every user may read.
 constexpr base::Duration kFirstAnswer = std::chrono::seconds(30);
 
-// So often that a server of the old version is hardly ever missed.
+// Returns a polling period short enough that a server of the old version is rarely missed.
 base::Duration periodOf(base::Duration delay) { return std::min(kLongestPeriod, delay / 30); }
 
 std::string versionName(int minor) { return fmt::format("1.{}", minor); }

@@ -33,7 +33,8 @@ class EmulatedVersion {
     // How long only servers of another version must have answered before it is followed.
     base::Duration delay = std::chrono::minutes(5);
   };
-  // These features hold from now on. The first call also says that the version is known.
+  // Called with the features that apply from now on. The first call also signals that the version
+  // is known.
   using Apply = std::function<void(const kubeapi::SchedulerFeatures&)>;
 
   // `api` opens a connection for each call: behind a load balancer, other servers answer, too.

@@ -1,5 +1,5 @@
-// Options: what was typed. Flags win over the configuration file (docs/reference/flags.md); a flag
-// that was not typed is absent here. Value type.
+// Options: the parsed command line. Flags win over the configuration file
+// (docs/reference/flags.md); a flag that was not typed is absent here. Value type.
 #pragma once
 
 #include <cstdint>

@@ -16,7 +16,7 @@ std::vector<scheduling::Profile> schedulingProfiles(const config::SchedulerConfi
 // Positions in the configuration's `extenders` in the order in which they are asked: those that may
 // be ignored come last. Source: kube-scheduler scheduler.go (buildExtenders), v1.36.3.
 std::vector<std::size_t> extenderOrder(const config::SchedulerConfig& config);
-// In that order.
+// Returns the extenders in the order of extenderOrder().
 std::vector<scheduling::ExtenderSpec> extenderSpecs(const config::SchedulerConfig& config);
 
 }  // namespace stowage::scheduler_cmd

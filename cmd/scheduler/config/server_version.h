@@ -38,15 +38,15 @@ class VersionChoice {
   // `patience`: how long only servers of another version must have answered.
   explicit VersionChoice(base::Duration patience) : patience_(patience) {}
 
-  // A server of that version answered. True: it is the one to follow from now on. That is so for
-  // the first answer.
+  // Records a server's answer. Returns true if the scheduler should switch to this version, as it
+  // does for the first answer.
   bool answered(ServerMinors minors, base::SteadyTime now);
   [[nodiscard]] std::optional<ServerMinors> followed() const { return followed_; }
 
  private:
   const base::Duration patience_;
   std::optional<ServerMinors> followed_;
-  // The other version, if the last answers were all of it.
+  // The candidate for the next version, if all recent answers had it.
   std::optional<ServerMinors> next_;
   base::SteadyTime next_since_;
   base::SteadyTime last_answer_;

@@ -1,5 +1,5 @@
-// What has to be right before anything runs: options and files become one checked Settings value,
-// or one message that says what to do. Reads files; starts nothing.
+// Turns the options and files into validated Settings, or into an error that says what to do. Reads
+// files; starts nothing.
 #pragma once
 
 #include <string>
@@ -20,7 +20,7 @@ struct Settings {
   std::string lease_namespace;
 };
 
-// What the command line says against the file.
+// Returns the flags that override the configuration file.
 config::ConfigOverrides overridesOf(const Options& options);
 base::Result<Settings> loadSettings(const Options& options);
 // Events about the scheduler itself are events of its lease, whether or not it holds one.

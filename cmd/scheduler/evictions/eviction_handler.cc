@@ -42,7 +42,7 @@ std::string EvictionHandler::selfTestWarning(const config::SchedulerConfig& conf
   return std::string(rebalancing::kSelfTestFailed) + problem;
 }
 
-// `pod` is null unless its node is closed.
+// `pod` is null unless its node is cordoned or tainted for removal.
 EvictionVerdict EvictionHandler::decide(const kubeapi::PodPtr& pod,
                                         const config::SchedulerConfig& config) {
   constexpr auto kError = EvictionVerdict::Result::kError;

@@ -58,7 +58,8 @@ class ExtenderBind final : public k8sclient::ObjectCall {
 
  private:
   const BindRequest request_;
-  const std::shared_ptr<ExtenderClient> held_;  // also when the configuration has dropped it
+  // Keeps the client alive if a reload removes its extender.
+  const std::shared_ptr<ExtenderClient> held_;
   ExtenderClient& client_;
   ApiBinder& binder_;
   const ApiBinder::Done& done_;

@@ -14,7 +14,8 @@ inline constexpr const char* kExtenderBindCall = "extender_binding";
 
 class ExtenderBinder final : public scheduling::Binder {
  public:
-  // `done` as that of `binder`, whose dispatcher is `writes`; `own` carries the calls to extenders.
+  // `done` is the same callback as that of `binder`, and `writes` is the dispatcher of `binder`.
+  // `own` sends the calls to extenders.
   ExtenderBinder(ApiBinder& binder, k8sclient::CallDispatcher& writes,
                  k8sclient::CallDispatcher& own, ExtenderClients clients, ApiBinder::Done done)
       : binder_(binder),
@@ -25,7 +26,8 @@ class ExtenderBinder final : public scheduling::Binder {
 
   bool bind(const scheduling::BindRequest& request) override;
   bool cancel(const scheduling::PodRef& pod) override;
-  // The extenders that BindRequest::extender counts, from now on. From the thread that binds.
+  // Replaces the list into which BindRequest::extender is an index. Call it from the thread that
+  // binds.
   void setClients(ExtenderClients clients) { clients_ = std::move(clients); }
 
  private:

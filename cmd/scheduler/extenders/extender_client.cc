@@ -18,7 +18,7 @@ namespace {
 constexpr std::size_t kLargestAnswer = std::size_t{64} << 20;
 constexpr std::size_t kLargestOfNames = std::size_t{16} << 20;
 
-// Data goes before the file, as upstream.
+// Inline data takes precedence over the file, as in kube-scheduler.
 base::Status load(const std::string& field, const std::string& data, const std::string& file,
                   std::string& pem) {
   if (!data.empty()) {
@@ -46,12 +46,12 @@ base::Status fill(const config::ExtenderConfig& config, const std::string& field
   }
   if (status.ok()) status = load(at + "key", tls.key_data, tls.key_file, endpoint.client_key_pem);
   endpoint.tls_server_name = tls.server_name;
-  // enableHTTPS without a CA verifies nobody, as upstream.
+  // With enableHTTPS and no CA, the certificate is not verified, as in kube-scheduler.
   endpoint.insecure_skip_verify = tls.insecure || (config.enable_https && endpoint.ca_pem.empty());
   return status;
 }
 
-// What works, but perhaps not as meant.
+// Warns about settings that are valid but may be unintended.
 void warn(const config::ExtenderConfig& config, const std::string& field,
           const k8sclient::Endpoint& endpoint) {
   const auto say = [&](const char* what) {

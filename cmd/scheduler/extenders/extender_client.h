@@ -19,20 +19,21 @@ namespace stowage::scheduler_cmd {
 
 class ExtenderClient {
  public:
-  // Reads the files that the configuration names. `field` is how errors call the extender.
+  // Reads the files that the configuration names. `field` names the extender in errors.
   static base::Result<std::unique_ptr<ExtenderClient>> open(const config::ExtenderConfig& config,
                                                             const std::string& field,
                                                             base::Clock& clock,
                                                             base::MetricSink& metrics);
 
-  // What all of them count; also when there is none.
+  // Announces the metrics of extenders, even if none is configured.
   static void announceMetrics(base::MetricSink& metrics);
 
   struct Failure {
     std::string message;
-    bool unanswered = false;  // though the request may have reached the extender
+    bool unanswered = false;  // No response came, but the request may have reached the extender.
   };
-  // The body of an answer with status 200. At most 64 MiB, 16 MiB when it knows the nodes itself.
+  // Returns the body of a response with status 200. It may have at most 64 MiB, or 16 MiB if the
+  // extender caches the nodes.
   tl::expected<std::string, Failure> post(std::string_view verb, std::string body,
                                           const std::stop_token& stop);
 

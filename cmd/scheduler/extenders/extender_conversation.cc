@@ -156,7 +156,7 @@ void ExtenderConversation::reject(const Symbol& node, std::string reason, bool u
   answer_.rejected.push_back({node, std::move(reason), unresolvable});
 }
 
-// All at once, as upstream: the slowest one is what the pod waits for.
+// Calls all extenders in parallel, as kube-scheduler does, so the pod waits only for the slowest.
 void ExtenderConversation::scoreAll() {
   std::vector<ExtenderClient*> scorers;
   for (const std::size_t index : question_.extenders) {
@@ -192,7 +192,7 @@ void ExtenderConversation::scoreAll() {
   }
 }
 
-// What goes wrong here costs the extender its say, nothing else.
+// If the call fails, this extender's scores are ignored and scheduling continues.
 void ExtenderConversation::score(ExtenderClient& client, std::string body,
                                  std::unordered_map<Symbol, std::int64_t>& scores) {
   const std::string& verb = client.config().prioritize_verb;

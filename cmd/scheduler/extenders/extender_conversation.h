@@ -1,5 +1,5 @@
-// ExtenderConversation: one question worked through: which extender is asked what, and what their
-// answers come to. Blocks; one thread.
+// ExtenderConversation calls the extenders for one request of the scheduler, and combines their
+// answers. Blocks; one thread.
 // Source of the semantics and texts: kube-scheduler extender.go, schedule_one.go
 // (findNodesThatPassExtenders, prioritizeNodes), framework/preemption/preemption.go
 // (callExtenders), v1.36.3.
@@ -47,7 +47,8 @@ class ExtenderConversation {
   base::Status findVictims(ExtenderClient& client, const kubeapi::ExtenderMetaVictims& victims);
   base::Result<std::string> nodesBody(ExtenderClient& client);
   base::Result<std::string> victimsBody(ExtenderClient& client);
-  // An extender failed: true when it may be skipped, else the answer is that error.
+  // Handles the failure of an extender. Returns true if it may be skipped; otherwise the error
+  // becomes the answer.
   bool skips(ExtenderClient& client, std::string_view verb, const std::string& error);
 
   const scheduling::ExtenderQuestion& question_;
@@ -57,7 +58,7 @@ class ExtenderConversation {
 
   scheduling::ExtenderAnswer answer_;
   std::string pod_;                 // as JSON
-  std::vector<base::Symbol> left_;  // nodes that all so far allow
+  std::vector<base::Symbol> left_;  // The nodes that all extenders so far have allowed.
   std::unordered_map<base::Symbol, std::string> raw_nodes_;
   bool has_raw_nodes_ = false;
   std::vector<VictimsArgs> candidates_;  // pods by uid

@@ -66,7 +66,8 @@ bool ExtenderConversation::narrow(ExtenderClient& client) {
   return takeVictims(client, std::move(*nodes));
 }
 
-// An extender may choose other pods of the node than we did. Text: upstream prints a pointer there.
+// An extender may choose other pods of the node than we did. The error text differs from
+// kube-scheduler's, which prints a pointer.
 base::Status ExtenderConversation::findVictims(ExtenderClient& client,
                                                const kubeapi::ExtenderMetaVictims& victims) {
   std::unordered_set<std::string> ours;

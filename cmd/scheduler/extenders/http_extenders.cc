@@ -61,7 +61,7 @@ void HttpExtenders::run(const std::stop_token& stop) {
     }
     const ExtenderAnswer answer = answerTo(next.question, next.clients, stop);
     {
-      // Free before the answer is known: the next question may follow from it at once.
+      // Become idle before delivering the answer, which may trigger the next question at once.
       const base::MutexLock lock(mutex_);
       busy_ = false;
     }

@@ -34,11 +34,11 @@ class HttpExtenders final : public scheduling::ExtenderCaller {
       : api_(api), done_(std::move(done)), clients_(std::move(clients)) {}
   ~HttpExtenders() override { stop(); }
 
-  // Once started, nothing more happens.
+  // Starts the thread. Further calls do nothing.
   void start();
   void stop();
   bool ask(const scheduling::ExtenderQuestion& question) override;
-  // Whom questions are about from the next one on.
+  // Replaces the extenders, starting with the next question.
   void setClients(ExtenderClients clients);
 
  private:
@@ -53,7 +53,7 @@ class HttpExtenders final : public scheduling::ExtenderCaller {
   ExtenderClients clients_ GUARDED_BY(mutex_);
   struct Waiting {
     scheduling::ExtenderQuestion question;
-    ExtenderClients clients;  // those that there were when it was asked
+    ExtenderClients clients;  // The extenders at the time of the question.
   };
   std::optional<Waiting> waiting_ GUARDED_BY(mutex_);
   bool busy_ GUARDED_BY(mutex_) = false;

@@ -72,7 +72,7 @@ base::Result<std::vector<std::string>> rawNodes(k8sclient::ApiClient& api,
   k8sclient::CallOptions options;
   options.timeout = kReadTimeout;
   options.query = {{"resourceVersion", "0"}};
-  if (names.size() == 1) {  // not all nodes for the sake of one
+  if (names.size() == 1) {  // Do not list all nodes to read a single one.
     options.query.emplace_back("fieldSelector", "metadata.name=" + names.front().str());
   }
   auto body = api.get(k8sclient::resourcePath(kNodes, {}), options, stop);

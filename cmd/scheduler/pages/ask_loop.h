@@ -42,7 +42,7 @@ std::optional<Result> askLoop(scheduling::SchedulingLoop& loop, base::Duration p
   try {
     return future.get();
   } catch (const std::exception& error) {
-    // Also when the loop ended with the question in its inbox.
+    // This also happens if the loop ends before it has run the function.
     base::log().warn("the state could not be read", {{"error", error.what()}});
     return std::nullopt;
   }

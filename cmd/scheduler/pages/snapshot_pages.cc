@@ -32,7 +32,7 @@ serving::HttpReply notSynced() {
   return tryLater(503, "the scheduler has not read the cluster yet; try again");
 }
 
-// Those that differ from the defaults of the version.
+// Returns the feature gates that differ from the defaults of the version.
 std::string changedGates(const config::FeatureGates& gates, int minor) {
   const config::FeatureGates defaults;
   std::vector<std::string> changed;
@@ -51,7 +51,8 @@ std::optional<snapshot::Snapshot> SnapshotPages::takeSnapshot(bool replay) {
     return scheduler.state();
   });
   if (!state) return std::nullopt;
-  // After the state: a pod that is deleted in between must not come back from the informer.
+  // The informers are read after the scheduler's state: a pod that is deleted in between must not
+  // come back from the informer.
   snapshot::Snapshot snapshot = input::snapshotOf(std::move(*state), sources_.objects());
   snapshot.taken = clock_.wallNow();
   snapshot.input.source = "the scheduler";
@@ -103,7 +104,7 @@ base::Result<explain::Viewer> SnapshotPages::viewerOf(const serving::HttpCall& c
   if (!*may_get)
     return base::fail(base::Code::kForbidden,
                       fmt::format("user {} may not get this pod", (*who)->user));
-  // What cannot be reviewed stays hidden.
+  // If the access review fails, the objects stay hidden.
   const auto mayList = [&](const char* resource, const std::string& ns) {
     return reviewer_.authorizeResource(**who, {"list", resource, ns}, sources_.stop)
         .value_or(false);
@@ -131,7 +132,7 @@ serving::HttpReply SnapshotPages::explainPage(const serving::HttpCall& call) {
   const auto question = questionOf(call);
   if (!question) return plainReply(400, question.error().message());
   if (!loop_.synced()) return notSynced();
-  // Before the reviews, which would otherwise occupy all serving threads.
+  // Take the lock before the access reviews, which could otherwise occupy all serving threads.
   if (!copying_.try_lock()) return tooManyQuestions();
   const base::MutexLock lock(copying_, std::adopt_lock);
   if (clock_.now() < rests_until_) return tooManyQuestions();

@@ -34,7 +34,7 @@ class SnapshotPages {
     // What the informers hold now. From any thread.
     std::function<snapshot::ClusterObjects()> objects;
     config::FeatureGates gates;
-    base::Duration patience;  // with the scheduling thread
+    base::Duration patience;  // How long to wait for the scheduling thread.
     std::stop_token stop;     // ends reviews
   };
   SnapshotPages(Sources sources, scheduling::SchedulingLoop& loop,

@@ -134,7 +134,7 @@ base::Status ControllerWatches::addTo(snapshot::Snapshot& snapshot) {
 
 ControllerWatches::SharedCaches ControllerWatches::share() {
   is_shared_ = wanted_.for_releases = true;
-  // The first question starts the informers.
+  // The informers start when their objects are first requested.
   snapshot::Snapshot unused;
   static_cast<void>(addTo(unused));
   return {controllers_[kDeploymentWatch]->informer->cache(),

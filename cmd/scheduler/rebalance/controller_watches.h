@@ -1,7 +1,7 @@
 // ControllerWatches: the informers of Deployments, Jobs and the other controllers of pods, and of
-// what selects a pod that may be released. They start with the first question, so only a leader
-// that needs them pays for them, unless the eviction webhook shares them. Belongs to one thread.
-// Ownership: api and clock outlive it.
+// what selects a pod that may be released. They start on first use, so only a leader that needs
+// them pays for them, unless the eviction webhook shares them. Belongs to one thread. Ownership:
+// api and clock outlive it.
 #pragma once
 
 #include <array>
@@ -27,7 +27,8 @@ class ControllerWatches {
   ControllerWatches(const ControllerWatches&) = delete;
   ControllerWatches& operator=(const ControllerWatches&) = delete;
 
-  // Ends the other informers. The controllers that startFirst needs are read for each question.
+  // Stops the informers that are not wanted. The controllers that startFirst needs are read for
+  // every snapshot.
   void want(Wanted wanted);
   // Adds what the informers hold now. An error until each has its first list, or is refused.
   base::Status addTo(snapshot::Snapshot& snapshot);
@@ -63,7 +64,7 @@ class ControllerWatches {
   std::uint64_t next_seed_;
   Wanted wanted_;
   bool is_shared_ = false;
-  base::Status waiting_;  // of one question
+  base::Status waiting_;  // What the current addTo() call is waiting for.
   std::array<WatchPtr<kubeapi::WorkloadController>, snapshot::kControllerResources.size()>
       controllers_;
   // The scheduling thread watches these two only for some profiles, and goes on without them.

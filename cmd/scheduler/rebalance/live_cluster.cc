@@ -52,7 +52,8 @@ EvictionResult evictionResult(const k8sclient::ApiResult<std::string>& answer, b
   if (!dry_run && error.message.find("admission webhook") != std::string::npos &&
       error.message.find("denied the request") != std::string::npos)
     return {kDeferred, error.message};
-  // If it lasts, the node backs off, so that one slow webhook does not hold up all other nodes.
+  // If the timeouts persist, the node gets a backoff, so that one slow webhook does not hold up all
+  // other nodes.
   if (dry_run && error.http_status == 504)
     return {kTryLater, "it timed out, perhaps in an admission webhook"};
   // The dry run gets 500 for a pod with two budgets. Proxies answer 502 or 503 during an outage.
@@ -65,7 +66,7 @@ EvictionResult evictionResult(const k8sclient::ApiResult<std::string>& answer, b
   return {passes ? kTryLater : kRefused, error.message};
 }
 
-// A request that is repeated later would rest on an old look at the cluster.
+// Requests are not retried, because a retry would be based on an outdated view of the cluster.
 k8sclient::CallOptions onlyOnce(base::Duration timeout) {
   k8sclient::CallOptions options;
   options.timeout = timeout;
@@ -114,7 +115,7 @@ base::Result<std::string> LiveCluster::autoscalerStatus() {
       .map_error(&k8sclient::ApiError::toStatus);
 }
 
-// By a list, which is as consistent as a get, and needs no permission beyond those of the watch.
+// Uses a list, which is as consistent as a get, and needs no permission beyond those of the watch.
 base::Result<std::string> LiveCluster::versionOf(const rebalancing::ObjectName& object) {
   const snapshot::ControllerResource* kind = object.controller;
   const k8sclient::ResourceType type =

@@ -31,7 +31,7 @@ class RebalanceThreads {
   [[nodiscard]] ConfigPtr currentConfig() const;
   // Call this only before start().
   ControllerWatches& controllers() { return cluster_.controllers(); }
-  // When this instance begins to decide. Further calls do nothing.
+  // Call this when this instance begins to schedule. Further calls do nothing.
   void start();
   // No eviction is sent afterwards. The destructor waits for the threads.
   void requestStop() { stop_.request_stop(); }
@@ -53,7 +53,7 @@ class RebalanceThreads {
   base::Wakeup reconfigured_;
   LiveCluster cluster_;
   rebalancing::Rebalancer rebalancer_;
-  ConfigPtr applied_;  // to the rebalancer
+  ConfigPtr applied_;  // The configuration last passed to the rebalancer.
   rebalancing::HotNodes hot_;
 
   mutable base::Mutex mutex_;

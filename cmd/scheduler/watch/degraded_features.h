@@ -29,8 +29,8 @@ class DegradedFeatures {
  public:
   DegradedFeatures(serving::HealthRegistry& health, SelfEvents& events, base::MetricSink& metrics);
 
-  // The API server refuses the resource with that plural name, for that reason; "": it allows it
-  // again.
+  // Records why the API server refuses `resource`, a plural name. An empty `why` means that it is
+  // allowed again.
   void resourceRefused(const std::string& resource, const std::string& why);
   // Records the event again if the resource is still refused, because events expire after an hour.
   void repeatEvent(const std::string& resource);

@@ -10,8 +10,8 @@ namespace {
 
 constexpr base::Duration kPatienceWithQuotas = std::chrono::seconds(3);
 
-// Without metrics: those of the resource "pods" are the first informer's, and a refusal is no
-// fault.
+// These informers have no metrics: the main informer reports those of "pods", and a refusal is not
+// an error.
 template <typename T>
 auto quietInformer(k8sclient::InformerOptions<T> options, k8sclient::ApiClient& api,
                    base::Clock& clock, std::uint64_t seed) {

@@ -20,10 +20,10 @@ class GangWatches {
   GangWatches(k8sclient::ApiClient& api, base::Clock& clock, std::uint64_t seed, const Push& push);
 
   // Call these before the scheduler gets the object. The first call that needs the quotas waits a
-  // moment for their list: else the first gangs would pass them.
+  // moment for their list, because the first gangs could otherwise exceed them.
   void onPod(const kubeapi::Pod& pod);
   void onPodGroup();
-  // After the last of these calls.
+  // Call this after the last object has been passed in.
   void stop();
 
   [[nodiscard]] const k8sclient::ObjectCache<kubeapi::Pod>& succeeded() const {

@@ -25,7 +25,7 @@ class SucceededMembers final : public k8sclient::ReflectorSink<kubeapi::Pod> {
     if (!scheduling::gangRunOf(*pod)) return deleted(std::move(pod));
     next_.applied(std::move(pod));
   }
-  // By key, so that the cache reports its own copy, which still names the gang.
+  // Deletes by key, so that the cache reports its own copy, which still names the gang.
   void deleted(Object pod) override { next_.deletedUnread(kubeapi::objectKey(pod->meta)); }
   void badObject(std::string_view key, std::string_view message) override {
     next_.badObject(key, message);

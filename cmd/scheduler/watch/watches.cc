@@ -35,13 +35,14 @@ k8sclient::ReflectorOptions reflectorOptions(const WatchedResource<T>& watched) 
   if constexpr (kIsPod<T>) {
     // Every pod causes at least two events: its creation and its binding.
     options.lane = k8sclient::CallOptions::Lane::kFast;
-    // Succeeded pods hold nothing. Failed ones say something about their node (failed_pods.h).
+    // Succeeded pods hold no resources. Failed pods can reveal a faulty node (failed_pods.h).
     options.field_selector = "status.phase!=Succeeded";
   }
   return options;
 }
 
-// Their positions. No template: a sort for each resource takes minutes to compile.
+// Returns the indexes of the objects in sorted order. This is not a template, because a sort for
+// each resource takes minutes to compile.
 std::vector<std::size_t> orderByName(const std::vector<const kubeapi::ObjectMeta*>& all) {
   std::vector<std::size_t> order(all.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
@@ -62,11 +63,12 @@ auto listerOf(const k8sclient::ObjectCache<T>& cache) {
 }
 
 constexpr base::Duration kDiscoveryPeriod = std::chrono::seconds(10);
-// Devices that only scores read are asked for once in so many periods: each refusal is audited.
+// If only scores need the devices, access is retried once in this many periods, because each
+// refusal is audited.
 constexpr int kPeriodsForScores = 30;
 constexpr const char* kAllocationOff = "the scheduler runs with --resource-claims=false";
 
-// Empty: it can be listed. Discovery comes first, since it needs no permission.
+// Returns "" if the resource can be listed. Discovery comes first, since it needs no permission.
 std::string whyNotListable(k8sclient::ApiClient& api, const k8sclient::ResourceType& type,
                            const std::stop_token& stop, bool& served) {
   k8sclient::CallOptions options;
@@ -183,7 +185,7 @@ void Watches::openAll(bool for_default_spreading, Resources& to) {
 void Watches::watchWorkloads() {
   if (std::exchange(watches_workloads_, true)) return;
   openAll(true, late_workloads_);
-  // Before they start: else CachesSynced could be pushed too early.
+  // Count the informers before they start, or CachesSynced could be pushed too early.
   waiting_for_ += late_workloads_.size();
   for (const auto& resource : late_workloads_) resource->informer->start();
 }

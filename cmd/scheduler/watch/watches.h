@@ -41,7 +41,8 @@ class GangWatches;
 
 class Watches {
  public:
-  // The API server refuses a resource, and why; "" once it can be read again. On watch threads.
+  // Called on a watch thread when the API server refuses a resource, and with an empty `why` once
+  // it can be read again.
   using Refused = std::function<void(const std::string& resource, const std::string& why)>;
 
   // `workloads`: also watch what default spreading reads (spreadsByDefault()).
@@ -91,7 +92,7 @@ class Watches {
   std::uint64_t next_seed_;
   base::StopTree stop_;
   const std::stop_token stopping_ = stop_.token();
-  std::atomic<std::size_t> waiting_for_{0};  // first lists
+  std::atomic<std::size_t> waiting_for_{0};  // The number of first lists still to arrive.
   Resources resources_;
   Resources late_workloads_;  // watched since a later configuration; readiness ignores them
   bool watches_workloads_;
