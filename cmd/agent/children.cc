@@ -38,7 +38,8 @@ Pipe openPipe() {
   return {UniqueFd(ends[0]), UniqueFd(ends[1])};
 }
 
-// One read, so that a command that never stops writing cannot keep the caller from its deadline.
+// Reads only once, so that a command that never stops writing cannot keep the caller from its
+// deadline.
 void readOutput(UniqueFd& from, bool standard_output, CommandResult& result) {
   if (!from.valid()) return;
   std::string piece(kKeptOutput, '\0');
@@ -132,7 +133,7 @@ CommandResult Children::run(const std::vector<std::string>& command, const Varia
   const UniqueFd ended(::eventfd(0, EFD_CLOEXEC));
   pid_t pid = 0;
   {
-    // Under the lock, or the reaper could take a quick command for an orphan.
+    // Hold the lock, or the reaper thread could mistake a command that ends quickly for an orphan.
     const base::MutexLock lock(mutex_);
     const int error =
         out.read.valid() && err.read.valid() && ended.valid()
@@ -155,7 +156,7 @@ CommandResult Children::run(const std::vector<std::string>& command, const Varia
     readOutput(out.read, true, result);
     readOutput(err.read, false, result);
   }
-  // Under the lock, or the reaper could report this signal as the command's own end.
+  // Hold the lock, or the reaper could report this signal as the command's own end.
   const base::MutexLock lock(mutex_);
   ::kill(-pid, SIGKILL);
   const std::optional<int> status = running_.at(pid).status;

@@ -20,7 +20,7 @@
 namespace stowage::agent {
 
 struct CommandResult {
-  std::string failure;      // "exit code 3"; empty: it succeeded
+  std::string failure;      // For example "exit code 3". It is empty after a success.
   std::string output;       // the start of standard output
   std::string last_output;  // the end of standard output and standard error
 };

@@ -43,7 +43,7 @@ base::Status FinishedOperations::add(const std::string& key) {
   return save();
 }
 
-// By a rename, so that a crash leaves the old or the new list.
+// Replaces the file by a rename, so that a crash leaves either the old or the new list.
 base::Status FinishedOperations::save() const {
   std::string content;
   for (const std::string& key : keys_) content += key + "\n";

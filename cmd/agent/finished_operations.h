@@ -11,8 +11,8 @@ namespace stowage::agent {
 
 class FinishedOperations {
  public:
-  // Reads the file in `folder`. An error: the agent could not keep its promise to run an operation
-  // once.
+  // Reads the file in `folder`. After an error, the agent cannot guarantee that an operation runs
+  // only once.
   static base::Result<FinishedOperations> open(const std::string& folder);
 
   // A key has no line break.

@@ -116,7 +116,7 @@ void HookRunner::start(const Verb& verb, const std::string& key, Hook hook, Vari
   run.hook = verb.hook;
   run.result.reset();
   try {
-    // This joins the lane's last thread, which has released the mutex for good.
+    // This joins the thread of the previous run, which has released the mutex for good.
     run.thread = std::jthread([this, verb, hook = std::move(hook),
                                variables = std::move(variables)](const std::stop_token& stop) {
       finish(verb, execute(hook, variables, stop));

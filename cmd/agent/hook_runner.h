@@ -26,8 +26,8 @@
 namespace stowage::agent {
 
 struct Verb {
-  const char* path;  // in the protocol
-  const char* hook;  // in the spec
+  const char* path;  // The name in the hooks protocol.
+  const char* hook;  // The name in spec.agent.
   enum Lane : std::uint8_t { kChange, kGateBefore, kGateAfter } lane;
 };
 inline constexpr std::array<Verb, 6> kVerbs = {
@@ -48,7 +48,7 @@ class HookRunner {
   bool switchoverRuns();
 
  private:
-  // The last run of a lane.
+  // The last run in a lane, which is a group of hooks that run one at a time.
   struct Run {
     std::string key;
     std::string hook;

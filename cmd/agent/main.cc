@@ -1,4 +1,4 @@
-// stowage-agent: flags -> install, serve or pre-stop.
+// The entry point of stowage-agent, which runs the subcommand install, serve or pre-stop.
 #include <nss.h>
 #include <openssl/crypto.h>
 
@@ -24,7 +24,7 @@ void ignoreModulesOfImage() {
   OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
 }
 
-// By a rename, because an earlier copy may still run.
+// Installs the program by a rename, because an earlier copy may still be running.
 int install(const std::filesystem::path& folder) {
   namespace fs = std::filesystem;
   const fs::path draft = folder / ".stowage-agent.new";

@@ -88,7 +88,8 @@ std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* con
       ->required();
   addServe(app, options);
   addPreStop(app, options);
-  // The user's words bypass the parser, which would read meanings into brackets and dashes.
+  // The arguments of the user's command bypass the parser, which would read meanings into brackets
+  // and dashes.
   const auto* end = argv + argc;
   const auto* dashes = std::find(argv, end, std::string_view("--"));
   if (dashes != end) options.then_command.assign(dashes + 1, end);

@@ -1,4 +1,4 @@
-// Options: what was typed. Value type; parsing never prints and never exits.
+// Options: the parsed command line. Value type; parsing never prints and never exits.
 #pragma once
 
 #include <cstdint>

@@ -27,7 +27,8 @@ constexpr base::Duration kHandoverCallTimeout = std::chrono::seconds(3);
 // Without a call of switchover in this time, none will come: the operator is down, no member can
 // take over, or the kubelet only restarts the container.
 constexpr base::Duration kUntilSwitchover = std::chrono::seconds(10);
-// After the switchover, so that the leader's Service has moved before the connections end.
+// The hook waits this long after the switchover, so that the leader's Service has moved before the
+// connections end.
 constexpr base::Duration kLinger = std::chrono::seconds(1);
 // With an agent that does not report handovers, the hook cannot see when one has ended.
 constexpr base::Duration kBlindWait = std::chrono::seconds(5);

@@ -37,7 +37,7 @@ struct Hook {
   Step step;
   std::optional<Step> unless;
   std::chrono::seconds timeout{60};
-  // Of the role alone.
+  // These fields apply only to the role hook.
   std::string role_pointer;
   std::string term_pointer;
   TextMap names;
@@ -60,7 +60,7 @@ class PodFiles {
  public:
   explicit PodFiles(std::string folder) : folder_(std::move(folder)) {}
   [[nodiscard]] base::Result<Settings> settings() const;
-  // Without blanks at its ends; empty if the file is missing.
+  // Returns the file's text without surrounding white space, or "" if the file is missing.
   [[nodiscard]] std::string text(std::string_view name) const;
 
  private:

@@ -1,4 +1,4 @@
-// The variables of commands and requests (docs/guides/agent.md).
+// The variables of commands and requests (docs/reference/agent.md).
 #pragma once
 
 #include <string>
@@ -15,7 +15,7 @@ using Variables = TextMap;
 Variables ownVariables();
 // Empty if there is no such variable.
 std::string valueOf(const Variables& variables, const std::string& name);
-// `own` with what a call of the operator says.
+// Returns `own` plus the variables that describe the operator's request.
 Variables withRequest(Variables own, const kubeapi::hooks::Request& request);
 
 // Replaces $(NAME) as Kubernetes does in a container's arguments: an unknown name stays as it is,
