@@ -44,7 +44,7 @@ class Agent {
  private:
   // The pod that the request is about; an error when it cannot belong to this shard.
   base::Result<std::string> subjectOf(const Request& request) const;
-  // The members as the leader knows them: from the own etcd, else from a peer.
+  // Returns the leader's list of members, from the local etcd or else from a peer.
   base::Result<MemberSource> currentMembers();
   Answer transferLeadership(const MemberStatus& own, const Request& request);
   Answer compareWithLeader(const MemberStatus& own);

@@ -18,7 +18,7 @@ class ScopedCount {
   ~ScopedCount() { --count_; }
   ScopedCount(const ScopedCount&) = delete;
   ScopedCount& operator=(const ScopedCount&) = delete;
-  // The count with this request, when it began.
+  // Returns the count at the start of this request, including the request itself.
   [[nodiscard]] int value() const { return value_; }
 
  private:

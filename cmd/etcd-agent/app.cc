@@ -20,7 +20,7 @@ namespace stowage::etcd_agent {
 
 namespace {
 
-// `prefix` is that of failpoints.
+// `prefix` is put before the names of calls when failpoints are looked up.
 base::Result<std::unique_ptr<EtcdApi>> etcdApi(const Options& options, const Peers& peers,
                                                const char* prefix, std::stop_token stop) {
   EtcdAccess access = etcdAccess(options, peers);
@@ -67,7 +67,7 @@ class App::Impl {
   }
 
   void stop() {
-    stop_.request_stop();  // what is asked of etcd ends
+    stop_.request_stop();  // This cancels the running calls to etcd.
     if (server_ != nullptr) server_->stop();
   }
 

@@ -1,4 +1,4 @@
-// App: the running agent: what it stands on, wired. Main's thread only.
+// App creates and connects the parts of the running agent. Use it only from the main thread.
 #pragma once
 
 #include <functional>

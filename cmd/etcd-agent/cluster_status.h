@@ -25,7 +25,7 @@ std::optional<MemberSource> findMembers(EtcdApi& etcd, const std::vector<std::st
 std::optional<MemberSource> findShardMembers(EtcdApi& etcd, const Peers& peers,
                                              const std::stop_token& stop);
 
-// With the status of each member that answers at its first client URL.
+// Adds the status of each member that answers at its first client URL.
 ClusterStatus clusterStatusOf(EtcdApi& etcd, MemberList list);
 
 }  // namespace stowage::etcd_agent

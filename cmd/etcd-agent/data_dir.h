@@ -40,7 +40,8 @@ class DataDir {
   base::Status markJoining(std::uint64_t id);
   base::Status markEmpty();
   base::Status recordOwner();
-  // The consent is valid for this pod's name and namespace, for a quarter of an hour.
+  // Records an administrator's consent to start a new cluster from this data. It is valid for this
+  // pod's name and namespace, for a quarter of an hour.
   base::Status giveConsent();
   base::Status withdrawConsent();
   // Renames DATA/member to DATA/member.removed, and deletes an older one of that name.

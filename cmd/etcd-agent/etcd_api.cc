@@ -20,7 +20,7 @@ namespace {
 
 // A member that is up answers from memory.
 constexpr auto kReadTimeout = std::chrono::seconds(1);
-// What has to be agreed on.
+// The timeout of requests that need a quorum of the members.
 constexpr auto kWriteTimeout = std::chrono::seconds(3);
 
 // The gateway is a client of etcd and shows etcd's server certificate (etcd-io/etcd#9785).
@@ -105,7 +105,8 @@ class Gateway final : public EtcdApi {
                                  base::Duration timeout) {
     const std::string token = knownToken();
     auto answer = send(url, path, body, timeout, token);
-    // Not before it is asked for: a login takes a leader, and most calls are about there being one.
+    // Log in only when etcd demands it: a login needs a leader, and most calls check whether there
+    // is one.
     if (answer && wantsLogin(*answer) && !access_.user.empty()) {
       const auto fresh = login(url, token);
       if (!fresh) return base::fail(fresh.error().withPrefix("cannot log in to etcd"));
@@ -126,7 +127,7 @@ class Gateway final : public EtcdApi {
     return base::fail(code, withLoginHint(std::move(refusal)));
   }
 
-  // A connection each: members come and go, and calls are rare.
+  // Each call opens a new connection, because members change and calls are rare.
   base::Result<std::unique_ptr<k8sclient::HttpTransport>> connect(const std::string& url) {
     k8sclient::Endpoint endpoint;
     if (base::Status parsed = k8sclient::parseServerUrl(url, false, endpoint); !parsed.ok())

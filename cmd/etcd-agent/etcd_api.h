@@ -21,12 +21,12 @@ class EtcdApi {
  public:
   virtual ~EtcdApi() = default;
   virtual base::Result<MemberStatus> status(const std::string& url) = 0;
-  // As the leader knows it: an error while there is no quorum, and from a learner.
+  // Returns the leader's list of members. Fails without a quorum, or if `url` is that of a learner.
   virtual base::Result<MemberList> members(const std::string& url) = 0;
   virtual base::Result<Member> addLearner(const std::string& url, const std::string& peer_url) = 0;
   virtual base::Status promote(const std::string& url, std::uint64_t id) = 0;
   virtual base::Status remove(const std::string& url, std::uint64_t id) = 0;
-  // Asked of the leader.
+  // `url` must be that of the leader.
   virtual base::Status transferLeadership(const std::string& url, std::uint64_t to) = 0;
 };
 
@@ -47,7 +47,7 @@ struct EtcdAccess {
 // An error says which file cannot be read.
 base::Status check(const EtcdAccess& access);
 
-// Over etcd's JSON gateway. `stop` ends calls that are under way.
+// Returns a client of etcd's JSON gateway. `stop` cancels running calls.
 std::unique_ptr<EtcdApi> makeEtcdApi(EtcdAccess access, std::stop_token stop);
 
 // Appends a snapshot of the member at `url` to `file`, by the call that `etcdctl snapshot save`

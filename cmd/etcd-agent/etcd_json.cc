@@ -36,7 +36,7 @@ const Json* memberOf(const Json& object, const char* name) {
   return found == object.end() ? nullptr : &*found;
 }
 
-// Absent is 0; nullopt is something else than a number.
+// Returns 0 if the field is absent, and nullopt if it is not a number.
 std::optional<std::uint64_t> number(const Json& object, const char* name) {
   const Json* value = memberOf(object, name);
   if (value == nullptr) return 0;
@@ -66,7 +66,7 @@ std::optional<std::vector<std::string>> texts(const Json& object, const char* na
   return out;
 }
 
-// Absent is false; nullopt is something else than a boolean.
+// Returns false if the field is absent, and nullopt if it is not a boolean.
 std::optional<bool> flag(const Json& object, const char* name) {
   const Json* value = memberOf(object, name);
   if (value == nullptr) return false;

@@ -15,7 +15,7 @@
 namespace stowage::etcd_agent {
 
 inline constexpr std::size_t kMaxEtcdAnswer = 256 * 1024;
-// Far more than etcd works well with.
+// This limit is far above any practical size of an etcd cluster.
 inline constexpr std::size_t kMaxMembers = 32;
 
 base::Result<MemberStatus> decodeStatus(std::string_view body);
@@ -32,7 +32,7 @@ std::string decodeRefusal(int http_status, std::string_view body);
 // Whether the gateway says that etcd refused its TLS connection.
 bool isGatewayRefused(int http_status, std::string_view message);
 
-// The answer to authenticate; empty: none.
+// Returns the token in a response to authenticate, or "" if it has none.
 std::string decodeToken(std::string_view body);
 
 std::string encodeLogin(const std::string& user, const std::string& password);  // authenticate

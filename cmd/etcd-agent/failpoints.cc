@@ -23,7 +23,7 @@ bool isCall(std::string_view call) {
   return std::find(kCalls.begin(), kCalls.end(), call) != kCalls.end();
 }
 
-// False: it was there already, or cannot be made.
+// Returns false if the file already exists or cannot be created.
 bool makeFile(const std::string& path) {
   const int made = open(path.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0600);
   return made >= 0 && close(made) == 0;
@@ -31,7 +31,7 @@ bool makeFile(const std::string& path) {
 
 // As by SIGKILL: nothing is flushed, released or answered.
 void endProcess() {
-  base::finishLogging();  // but for what a test is to see
+  base::finishLogging();  // Only the log is flushed, because tests read it.
   _exit(137);
 }
 

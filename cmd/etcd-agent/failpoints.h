@@ -21,14 +21,15 @@
 
 namespace stowage::etcd_agent {
 
-// The file, by call.
+// Maps each call to the file which records that its failpoint has fired.
 using Failpoints = std::map<std::string, std::string, std::less<>>;
 base::Result<Failpoints> parseFailpoints(std::string_view text);
 
-// `prefix` is of whoever asks etcd. `die` ends the process on the spot; tests have something else.
+// `prefix`, such as "init/", identifies the caller. `die` ends the process at once; tests pass a
+// substitute.
 std::unique_ptr<EtcdApi> withFailpoints(std::unique_ptr<EtcdApi> etcd, Failpoints failpoints,
                                         std::string prefix, std::function<void()> die);
-// As the environment says.
+// Reads the failpoints from the environment variable STOWAGE_FAILPOINTS.
 base::Result<std::unique_ptr<EtcdApi>> withFailpoints(std::unique_ptr<EtcdApi> etcd,
                                                       std::string prefix);
 

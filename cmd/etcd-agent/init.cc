@@ -18,7 +18,7 @@ namespace {
 
 constexpr auto kEvery = std::chrono::milliseconds(250);
 constexpr auto kLongestPause = std::chrono::seconds(8);
-// Until the same reason to wait is logged again.
+// The same reason for waiting is logged at most this often.
 constexpr auto kLogAgain = std::chrono::seconds(10);
 constexpr auto kWaitForCopies = std::chrono::minutes(1);
 
@@ -53,7 +53,8 @@ base::Status Init::run(const std::stop_token& stop) {
     const PeerStates peers = peerStates(seeds ? Detail::kPosition : Detail::kState, stop);
     if (!peers.cluster) own = data_dir_.read(Detail::kPosition);
     if (!own) return own.error();
-    // A consent counts only with answers that the other members gave after it.
+    // An administrator's consent to start a new cluster from this data counts only with answers
+    // that the other members gave after it.
     if (own->seeds != seeds) continue;
     self_.cluster = data_dir_.clusterId();
     self_.expects_copies = options_.older_claims && clock_.now() < copies_until;

@@ -35,7 +35,8 @@ class Init {
   Init(InitOptions options, DataDir& data_dir, EtcdApi& etcd, PeerClient& peer_client,
        const Peers& peers, base::Clock& clock);
 
-  // Until etcd may be started. kTimeout: the patience is over; kCancelled.
+  // Blocks until etcd may be started. Fails with kTimeout if that takes too long, and with
+  // kCancelled after `stop`.
   base::Status run(const std::stop_token& stop);
 
  private:

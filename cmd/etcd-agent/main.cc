@@ -1,4 +1,4 @@
-// stowage-etcd-agent: flags -> App -> run until a signal.
+// The entry point of stowage-etcd-agent. It parses the flags, and runs a subcommand or the agent.
 #include <csignal>
 #include <cstdio>
 #include <stop_token>

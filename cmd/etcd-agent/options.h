@@ -1,5 +1,5 @@
-// Options: what was typed, with defaults from the pod's environment. Value type; parsing never
-// prints and never exits.
+// Options: the parsed command line, with defaults from the pod's environment. Value type; parsing
+// never prints and never exits.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// One thread for each of a few questions that may each meet silence. Blocks until all are answered;
-// what a task writes is its own.
+// Runs a few tasks that may each time out, on one thread each, and waits for all of them. Tasks
+// must not write to shared data.
 #pragma once
 
 #include <cstddef>

@@ -31,7 +31,7 @@ struct PeerOptions {
   std::map<std::string, std::string> hosts;  // member -> host, before the domain
   int first_ordinal = 0;
   int initial_size = 3;
-  int replicas = 0;             // of the shard at present, as far as known
+  int replicas = 0;             // The shard's current replica count, as far as it is known.
   std::string scheme = "http";  // of etcd's URLs
   int client_port = 2379;
   int peer_port = 2380;

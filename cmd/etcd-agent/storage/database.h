@@ -17,7 +17,7 @@ inline constexpr std::uint64_t kNoSpaceAlarm = 1;
 
 struct Database {
   MemberList list;
-  // Of the last log entry that was applied.
+  // The position of the last applied log entry.
   std::uint64_t term = 0;
   std::uint64_t index = 0;
   std::uint64_t revision = 1;   // 1 if no key was ever written

@@ -18,7 +18,7 @@ inline constexpr std::uint64_t kRevisionBump = 1'000'000'000;
 struct StoredData {
   Path file;
   Database database;
-  WalTail tail;  // what the database lacks
+  WalTail tail;  // The log entries not yet applied to the database.
 };
 
 // Fails for storage versions that this code was not written for.
