@@ -10,7 +10,7 @@
 //
 // A node is "in use" if it has a workload pod, and "plain" if it has no accelerators. The "worth"
 // of some resources is their sum, weighted by their prices. "Capacity" is measured in thousandths
-// of the mean node. docs/decisions/0003-packing.md has a worked example.
+// of the mean node. docs/reference/scores.md has a worked example.
 #include "placement/packing/packing.h"
 
 #include <algorithm>

@@ -18,7 +18,7 @@ namespace stowage::statefulgroup {
 std::vector<const Member*> inUpdateOrder(const ShardView& shard, const kubeapi::group::Spec& spec);
 
 // Counts the other voters that are available and have no operation, or only a resize. This is the
-// count of I1 (docs/guides/statefulgroup.md). Voters that are behind count only if `member` is
+// count of I1 (docs/reference/statefulgroup.md). Voters that are behind count only if `member` is
 // behind, too: its update takes no copy of the data away, and may be what all of them need.
 int availableWithout(const ShardView& shard, const Member& member);
 // The number of existing or of desired voters, whichever is larger.

@@ -1,6 +1,6 @@
 // InvariantChecker: checks every write of the operator against the state of the cluster before it.
 // It shares no code with the planner. The invariants have the numbers of
-// docs/guides/statefulgroup.md. Not checked here: I6, which the operator's ports cannot violate,
+// docs/reference/statefulgroup.md. Not checked here: I6, which the operator's ports cannot violate,
 // and I9 and I11, which concern more than one write.
 // Ownership: the caches outlive it.
 #pragma once
