@@ -1,5 +1,5 @@
-// What the answer to a bind means, and what a fresh read of the pod says when the answer was not
-// clear. Pure.
+// These pure functions interpret the answer to a bind, and the pod that is read from the API server
+// if that answer was unclear.
 #pragma once
 
 #include <cstdint>
@@ -11,16 +11,16 @@ namespace stowage::scheduling {
 enum class AfterBind : std::uint8_t {
   kBound,
   kFail,          // the pod is tried again after its backoff
-  kFailSilently,  // likewise, without event and condition: the pod was deleted or has changed
+  kFailSilently,  // The pod was deleted or has changed, so no event or condition is written.
   kReadPod,       // the pod may be bound: read it before it is decided again
-  kWaitForWatch,  // the same, but nothing can read it
+  kWaitForWatch,  // The pod may be bound, but there is no PodReader.
 };
 AfterBind afterBind(BindOutcome outcome, bool can_read_pods);
 
 enum class PodRead : std::uint8_t {
-  kDeleted,  // or ended, or another pod has that name now
+  kDeleted,  // The pod is deleted or finished, or another pod has its name.
   kUnbound,
-  kBound,  // to any node
+  kBound,  // The pod has a node, which may differ from the selected one.
 };
 PodRead whatWasRead(const PodRef& asked, const kubeapi::PodPtr& pod);
 

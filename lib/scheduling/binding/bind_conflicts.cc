@@ -13,12 +13,12 @@ namespace stowage::scheduling {
 
 namespace {
 
-// More than a node has pods.
+// This limit is above the number of pods that a node runs.
 constexpr std::size_t kMaxCompetitorsTried = 256;
 
 // The nodes on which another pod would conflict with ours, apart from our own node.
 struct ConflictReach {
-  std::vector<Symbol> topology_keys;  // of anti-affinity: the nodes in the same domain
+  std::vector<Symbol> topology_keys;  // Anti-affinity covers the nodes that share these labels.
   bool everywhere = false;            // a spread constraint compares all domains
 
   [[nodiscard]] bool isLocal() const { return topology_keys.empty() && !everywhere; }
@@ -52,7 +52,8 @@ bool dependsOnOtherNodes(const kubeapi::PodSpec& spec) {
          std::ranges::any_of(spec.spread, &kubeapi::TopologySpreadConstraint::do_not_schedule);
 }
 
-// ClaimBinder guards devices. Rules that we refuse to evaluate are taken to be met.
+// Returns the pod without its device claims, because ClaimBinder prevents conflicts over devices.
+// For a pod that this scheduler would refuse, affinity and spreading are assumed to be satisfied.
 kubeapi::PodPtr withCheckableRules(const kubeapi::PodPtr& pod) {
   const bool is_refused = unsupportedFeature(*pod).has_value();
   if (!is_refused && !pod->spec.has_resource_claims) return pod;
@@ -66,7 +67,8 @@ kubeapi::PodPtr withCheckableRules(const kubeapi::PodPtr& pod) {
   return copy;
 }
 
-// The cache as another scheduler sees it, for as long as this object lives.
+// While this object lives, it hides our assumed pods, so that the cache shows what another
+// scheduler sees.
 class ViewOfOthers {
  public:
   ViewOfOthers(ClusterCache& cache, ProfileRunner& profile, const NodeInfo& node, bool all_nodes)
@@ -157,7 +159,8 @@ std::vector<WokenPod> wokenPods(const Context& context, const CachedPod& assumed
   for (const OtherSchedulers::ExpectedPod& other : context.others.expected()) {
     if (other.since <= woken_after || other.pod->spec.priority < min_priority) continue;
     ConflictReach reach = reachOf(*assumed.pod, *other.pod, context.cache);
-    // It may never come, so it counts only for the capacity that its predecessor has freed.
+    // An expected replacement may never be created, so it competes for capacity only on the node of
+    // its predecessor.
     if (!reach.isLocal() || other.former_node == assumed.node->name)
       pods.push_back({&other, other.since, std::move(reach)});
   }
@@ -209,7 +212,7 @@ std::vector<Competitor> findCompetitors(Context& context, const QueuedPod& entry
       found.push_back({other->pod, time});
     }
   }
-  // Each of them may fit beside our pod although all of them together do not.
+  // Each competitor may fit beside our pod although all of them together do not.
   if (!conflicts && !guests.empty())
     conflicts = !recheckNode(context, entry, assumed, kContestedFilters, guests).empty();
   if (!conflicts) found.clear();

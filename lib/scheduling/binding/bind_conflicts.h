@@ -1,6 +1,6 @@
-// Which pending pods of other schedulers could be placed in conflict with a pod that we have
-// assumed? Their schedulers do not see our assumed pods. The functions try placements on the cache,
-// and leave it as it was.
+// These functions find the pending pods of other schedulers that could be placed in conflict with a
+// pod that we have assumed (selected a node for, but not yet bound). Other schedulers do not see
+// assumed pods. The functions try placements on the cache and then undo them.
 #pragma once
 
 #include <array>
@@ -12,7 +12,7 @@
 
 namespace stowage::scheduling {
 
-// The filters of what pods compete for. The other filters of volumes and devices are left out,
+// These filters check what pods compete for. The other volume and device filters are left out,
 // because they would count the pod's own volumes and devices against it.
 inline constexpr auto kContestedFilters = std::to_array<std::string_view>(
     {"NodeResourcesFit", "NodePorts", "InterPodAffinity", "PodTopologySpread", "NodeVolumeLimits",
@@ -26,10 +26,11 @@ std::string_view recheckNode(Context& context, const QueuedPod& entry, const Cac
 
 struct Competitor {
   kubeapi::PodPtr pod;
-  base::SteadyTime woken;  // OtherSchedulers::wokenAt()
+  base::SteadyTime woken;  // This is when its scheduler last had a reason to retry it.
 };
-// Only pods that were woken after `woken_after` and have at least `min_priority` count. If there
-// are too many to try, it returns them all, because that only costs a short wait.
+// Returns the conflicting pods that were woken after `woken_after` and have at least
+// `min_priority`. If there are too many to try, it returns them all, because that only costs a
+// short wait.
 std::vector<Competitor> findCompetitors(Context& context, const QueuedPod& entry,
                                         const CachedPod& assumed, base::SteadyTime woken_after,
                                         std::int32_t min_priority);

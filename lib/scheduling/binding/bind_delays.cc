@@ -12,7 +12,7 @@ namespace stowage::scheduling {
 
 namespace {
 
-// It bounds the memory of a delay, and the time that each event takes.
+// This limit bounds the memory of a delay, and the time that each event takes.
 constexpr std::size_t kMaxAwaitedPods = 64;
 
 // The size of future DaemonSet pods is unknown. Half of the node is taken to be enough.
@@ -26,19 +26,22 @@ bool mayCrowdOutDaemons(const ClusterCache& cache, const CachedPod& pod) {
                              &placement::Amount::resource);
 }
 
-// When the DaemonSet controller last got a reason to create a pod that this one could keep out.
+// Returns when the DaemonSet controller last had a reason to create a pod whose capacity `pod`
+// could take.
 base::SteadyTime daemonsWokenAt(const Context& context, const QueuedPod& entry,
                                 const CachedPod& pod) {
   base::SteadyTime woken = OtherSchedulers::kNever;
   if (pod.role == PodRole::kDaemon) return woken;
   const OtherSchedulers::NodeTimes& times = context.others.timesOf(pod.node->name);
-  // A pod that has waited for a node can afford to be safe, whatever its size.
+  // A pod that has already been unschedulable loses little by waiting, so it waits whatever its
+  // size.
   if (entry.unschedulable_count > 0 || mayCrowdOutDaemons(context.cache, pod)) woken = times.opened;
   for (const auto& [owner, left] : times.missing_daemons) woken = std::max(woken, left);
   return woken;
 }
 
-// If such a pod yielded to a lower priority, it would at once evict the pod that it has let in.
+// Returns true if the pod may preempt. If it yielded to a pod of lower priority, it would evict
+// that pod right afterwards.
 bool wouldPreempt(const Context& context, const QueuedPod& entry) {
   if (entry.unschedulable_count == 0 || entry.pod->spec.preempt_never ||
       context.ports.evictor == nullptr)
@@ -48,7 +51,8 @@ bool wouldPreempt(const Context& context, const QueuedPod& entry) {
          !profile.args.get<DefaultPreemptionArgs>().spare_other_schedulers;
 }
 
-// Two installations of Stowage would wait for each other and then bind at the same moment.
+// Two installations of Stowage would wait for each other and then bind at the same moment. So the
+// one whose scheduler name sorts first waits for a shorter time.
 base::Duration periodTowards(const kubeapi::Pod& ours, const kubeapi::Pod& theirs,
                              base::Duration period) {
   const std::string_view other = theirs.spec.scheduler_name.view();
@@ -98,8 +102,8 @@ void BindDelays::onPodSettled(const kubeapi::Pod& pod) {
     const bool is_here = delay.node == pod.spec.node_name;
     if (!was_awaited && !is_here) continue;
     if (is_here) delay.scheduler = pod.spec.scheduler_name;
-    // A check takes longer with many waiting pods and competitors, so it covers several events
-    // then.
+    // A recheck is expensive with many waiting pods and competitors. The pause grows with both, so
+    // that one recheck covers several events.
     const auto pause = std::chrono::microseconds(20 * delays_.size() * delay.competitors.size());
     delay.due = std::min<base::SteadyTime>(delay.due, context_.clock.now() + pause);
     delay.is_interrupted = true;

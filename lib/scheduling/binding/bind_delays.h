@@ -1,6 +1,6 @@
-// BindDelays: decides whether an assumed pod lets another scheduler go first, and for how long.
-// kube-scheduler never waits, so only our side can avoid a collision. docs/guides/two-schedulers.md
-// has the rules. Single-threaded; BindingCycle owns it.
+// BindDelays decides whether the bind of a pod waits so that another scheduler can go first, and
+// for how long. kube-scheduler never waits, so only Stowage can avoid a collision. The rules are in
+// docs/reference/two-schedulers.md. It is single-threaded, and PendingBinds owns it.
 #pragma once
 
 #include <unordered_map>
@@ -22,16 +22,18 @@ class BindDelays {
   // A pod of another scheduler, or of a DaemonSet, has been placed or deleted.
   void onPodSettled(const kubeapi::Pod& pod);
 
-  // The least important pod comes first, so that it is the first to give up a node that has filled.
+  // Returns the pods that must be checked again now. The least important pod comes first, so that
+  // it is the first to give up a node that has filled.
   std::vector<Symbol> due();
   [[nodiscard]] base::SteadyTime nextTimer() const {
     return delays_.empty() ? base::SteadyTime::max() : next_due_;
   }
-  // The scheduler that the pod waits for. Empty if no pod of another scheduler has appeared.
+  // Returns the scheduler that the pod waits for, or "" if no pod of another scheduler has
+  // appeared.
   [[nodiscard]] Symbol schedulerAwaitedBy(const Symbol& uid) const {
     return delays_.at(uid).scheduler;
   }
-  // The waiting pods on the nodes that suit a DaemonSet pod.
+  // Returns the waiting pods on the nodes where the DaemonSet pod could run.
   [[nodiscard]] std::vector<Symbol> inTheWayOf(const kubeapi::Pod& daemon) const;
   // Returns the UIDs of all waiting pods, in no particular order.
   [[nodiscard]] std::vector<Symbol> waiting() const;
@@ -40,10 +42,10 @@ class BindDelays {
   struct Delay {
     Symbol node;
     base::SteadyTime due = OtherSchedulers::kNever;
-    std::pair<std::int64_t, std::uint64_t> rank;  // in the queue; the lowest goes first
+    std::pair<std::int64_t, std::uint64_t> rank;  // The lowest rank is first in the queue.
     Symbol scheduler;
     std::vector<Symbol> competitors;  // uids
-    bool is_interrupted = false;      // it is due because of an event, and not because time is up
+    bool is_interrupted = false;      // An event ended the wait before its time was up.
   };
 
   Context& context_;

@@ -3,49 +3,22 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/log.h"
+#include "scheduling/binding/node_recheck.h"
 #include "scheduling/extenders/extender_interest.h"
 #include "scheduling/state/nominations.h"
 #include "scheduling/state/requeue.h"
 
 namespace stowage::scheduling {
-namespace {
-
-using base::SteadyTime;
-
-constexpr base::Duration kBinderPause = std::chrono::milliseconds(20);
-constexpr std::uint32_t kFailuresWithRoom = 5;
-
-// Remembers where a plugin failed for a pod: other nodes are tried first.
-void rememberFailure(QueuedPod& entry, const Symbol& node) {
-  constexpr std::size_t kMaxNodes = 64;
-  auto& nodes = entry.failed_nodes;
-  // All other nodes have failed as well, or the pod would not have gone there again.
-  if (std::find(nodes.begin(), nodes.end(), node) != nodes.end()) nodes.clear();
-  if (nodes.size() == kMaxNodes) nodes.erase(nodes.begin());
-  nodes.push_back(node);
-}
-
-// Text: framework.go RunReservePluginsReserve, RunPreBindPlugins.
-std::string pluginError(std::string_view point, const BindingPlugin& plugin,
-                        const std::string& error) {
-  std::string text = "running ";
-  text.append(point).append(" plugin \"").append(plugin.name()).append("\": ").append(error);
-  return text;
-}
-
-}  // namespace
 
 BindingCycle::BindingCycle(Context& context, StatusReporter& reporter, FailureHandler& failures,
                            const std::vector<BindingPluginFactory>& plugins,
                            base::MetricSink& metrics)
-    : context_(context), reporter_(reporter), failures_(failures) {
+    : context_(context), reporter_(reporter), binds_(context, reporter, failures) {
   const BindingPluginEnvironment environment{
       *this,   context.cache,        context.clock,        context.ports.writer,
       metrics, context.ports.events, context.ports.reader, context.options.simulated};
   for (const BindingPluginFactory& make : plugins) {
-    auto plugin = make(environment);
-    plugins_.push_back({bitOf(pluginId(plugin->name())), std::move(plugin)});
+    binds_.addPlugin(make(environment));
   }
 }
 
@@ -55,17 +28,29 @@ void BindingCycle::start(QueuedPod& entry, placement::NodeIndex node,
   if (reserve(pending, entry, node)) run(pending);
 }
 
-void BindingCycle::setState(PendingBind& pending, std::optional<State> state) {
-  if (pending.counted) --counts_[static_cast<std::size_t>(pending.state)];
-  pending.counted = state.has_value();
-  if (!state) return;
-  pending.state = *state;
-  ++counts_[static_cast<std::size_t>(*state)];
+// All members are assumed, then reserved, and then run PreBind concurrently.
+std::shared_ptr<GangBarrier> BindingCycle::startGang(std::span<const Placement> members,
+                                                     std::size_t needed) {
+  auto barrier = std::make_shared<GangBarrier>(needed);
+  for (const Placement& member : members) {
+    PendingBind& pending = assume(member.entry, member.node, member.attempt);
+    pending.barrier = barrier;
+    barrier->addMember(pending.request.pod.uid);
+    endNomination(context_, pending.pod, pending.request.node);
+  }
+  for (const Placement& member : members) {
+    if (PendingBind* pending = binds_.memberOf(*barrier, member.entry.pod->meta.uid))
+      reserve(*pending, member.entry, member.node);
+  }
+  for (const Symbol& uid : barrier->members()) {
+    if (PendingBind* pending = binds_.memberOf(*barrier, uid)) run(*pending);
+  }
+  return barrier;
 }
 
-// The pod counts on its node from now on, so that the next pod can be decided.
-BindingCycle::PendingBind& BindingCycle::assume(const QueuedPod& entry, placement::NodeIndex node,
-                                                const AttemptRecord& attempt) {
+// Counts the pod on its node in the cache, so that the next pod can be scheduled at once.
+PendingBind& BindingCycle::assume(const QueuedPod& entry, placement::NodeIndex node,
+                                  const AttemptRecord& attempt) {
   ProfileRunner& profile = *context_.profiles[entry.profile];
   context_.cache.assume(entry.pod, node, profile.shapes().at(entry.shape).requests);
   PendingBind pending;
@@ -81,11 +66,7 @@ BindingCycle::PendingBind& BindingCycle::assume(const QueuedPod& entry, placemen
   pending.has_devices = static_cast<bool>(profile.shapes().at(entry.shape).spec.devices);
   pending.moved_by_flush = entry.moved_by_flush;
   pending.first_attempt = entry.first_attempt.value_or(attempt.started);
-  PendingBind& kept = pending_[entry.pod->meta.uid];
-  setState(kept, std::nullopt);  // of an earlier attempt, if one is left
-  kept = std::move(pending);
-  setState(kept, State::kReserving);
-  return kept;
+  return binds_.add(entry.pod->meta.uid, std::move(pending));
 }
 
 bool BindingCycle::reserve(PendingBind& pending, const QueuedPod& entry,
@@ -97,30 +78,49 @@ bool BindingCycle::reserve(PendingBind& pending, const QueuedPod& entry,
   while (BindingPlugin* plugin = nextPlugin(pending)) {
     const base::Status status = plugin->reserve(reserved);
     if (status.ok()) continue;
-    pluginFailed(pending, "Reserve", *plugin, status.message());
+    binds_.pluginFailed(pending, "Reserve", *plugin, status.message());
     return false;
   }
   pending.next_plugin = 0;
   return true;
 }
 
-// The phases after Reserve. Returns when the pod has to wait, and is called again afterwards.
+// Runs the phases after Reserve. Returns when the pod has to wait, and is called again afterwards.
 void BindingCycle::run(PendingBind& pending) {
   if (!pending.has_devices && pending.next_plugin == 0 && yields(pending)) return;
-  setState(pending, State::kPreBinding);
+  binds_.setState(pending, BindState::kPreBinding);
   if (!preBind(pending) || (pending.has_devices && yields(pending))) return;
   bind(pending);
 }
 
 BindingPlugin* BindingCycle::nextPlugin(PendingBind& pending) {
-  while (pending.next_plugin < plugins_.size()) {
-    const Plugin& next = plugins_[pending.next_plugin++];
+  while (pending.next_plugin < binds_.plugins().size()) {
+    const PendingBinds::Plugin& next = binds_.plugins()[pending.next_plugin++];
     if ((pending.enabled & next.bit) != 0) return next.plugin.get();
   }
   return nullptr;
 }
 
-// False: a plugin works for the pod, and calls finished().
+bool BindingCycle::yields(PendingBind& pending) {
+  if (context_.others.empty() || context_.options.simulated) return false;
+  const QueuedPod* entry = context_.queue.find(pending.request.pod.uid);
+  if (entry == nullptr ||
+      !binds_.delays().mustWait(*entry, *pending.attempt.bind_started, pending.is_preemptor))
+    return false;
+  binds_.setState(pending, BindState::kYielding);
+  if (!std::exchange(pending.has_yielded, true)) context_.metrics.bindDelayed();
+  // The pod is assumed, so its nomination would count a second time.
+  endNomination(context_, pending.pod, pending.request.node);
+  return true;
+}
+
+void BindingCycle::endYield(const Symbol& uid) {
+  PendingBind* found = binds_.find(uid);
+  if (found == nullptr) return;  // another member of its gang has lost its node
+  if (keepsNodeAfterYield(context_, binds_, reporter_, uid)) run(*found);
+}
+
+// Returns false if a plugin has started work for the pod. That plugin calls finished() when done.
 bool BindingCycle::preBind(PendingBind& pending) {
   while (BindingPlugin* plugin = nextPlugin(pending)) {
     const PreBindWork work = plugin->preBindPreFlight(pending.request.pod.uid);
@@ -128,13 +128,14 @@ bool BindingCycle::preBind(PendingBind& pending) {
     const Symbol uid = pending.request.pod.uid;
     pending.waited_for_controller |= work == PreBindWork::kWaits;
     announce(pending, work == PreBindWork::kWaits);
-    plugin->preBind(uid);  // finished() may be called within: `pending` may be erased now
+    plugin->preBind(uid);  // This may call finished(), which may erase `pending`.
     return false;
   }
   return true;
 }
 
-// Users and other schedulers see which node the pod waits for. Source: schedule_one.go
+// Ends the nomination of a pod that starts to wait in PreBind. With `in_status`, it shows users and
+// other schedulers which node the pod waits for. Source: kube-scheduler schedule_one.go
 // (bindingCycle, NominatedNodeNameForExpectation).
 void BindingCycle::announce(PendingBind& pending, bool in_status) {
   if (std::exchange(pending.announced, true)) return;
@@ -144,210 +145,136 @@ void BindingCycle::announce(PendingBind& pending, bool in_status) {
 }
 
 void BindingCycle::bind(PendingBind& pending) {
-  if (pending.announced && failsOnRecheck(pending)) return;
+  if (pending.announced && failsOnRecheck(context_, binds_, pending)) return;
   if (pending.barrier != nullptr) {
     waitForGang(pending);
   } else if (pending.announced || pending.has_yielded) {
-    // Before the call: if the binder throws, runTimers() tries again.
-    setState(pending, State::kReadyToBind);
-    if (!binderFull()) send(pending);
-  } else if (!binderFull() && send(pending)) {
+    // The state is set first, so that runTimers() tries again if the Binder throws.
+    binds_.setState(pending, BindState::kReadyToBind);
+    if (!binderFull()) sender_.send(pending);
+  } else if (!binderFull() && sender_.send(pending)) {
     endNomination(context_, pending.pod, pending.request.node);
   } else {
-    putBack(pending);
+    binds_.putBack(pending);
   }
 }
 
-bool BindingCycle::send(PendingBind& pending) {
-  if (!context_.ports.binder->bind(pending.request)) {
-    full_until_ = context_.clock.now() + kBinderPause;
-    return false;
+void BindingCycle::waitForGang(PendingBind& pending) {
+  const std::shared_ptr<GangBarrier> kept = pending.barrier;  // `pending` may fail below
+  GangBarrier& barrier = *kept;
+  binds_.setState(pending, BindState::kWaitingForGang);
+  if (barrier.isOpen()) {
+    sender_.enqueueGangMember(pending);
+  } else if (barrier.arrive()) {
+    for (const Symbol& uid : barrier.members()) {
+      const PendingBind* member = binds_.memberOf(barrier, uid);
+      if (member != nullptr && member->state == BindState::kWaitingForGang)
+        failsOnRecheck(context_, binds_, *member);
+    }
+    if (!barrier.tryOpen()) return;
+    for (const Symbol& uid : barrier.members()) {
+      PendingBind* member = binds_.memberOf(barrier, uid);
+      if (member != nullptr && member->state == BindState::kWaitingForGang)
+        sender_.enqueueGangMember(*member);
+    }
   }
-  setState(pending, State::kBinding);
-  if (pending.repeated == 0) context_.vacancies.onPodPlaced(*pending.pod, pending.request.node);
-  return true;
-}
-
-void BindingCycle::sendReady() {
-  const SteadyTime now = context_.clock.now();
-  for (auto& [uid, pending] : pending_) {
-    if (pending.state != State::kReadyToBind || pending.send_at > now) continue;
-    if (!send(pending)) return;  // it sets the pause after which this is tried again
-  }
-}
-
-// The Binder is full. The pod returns to the active queue, and the attempt does not count.
-void BindingCycle::putBack(const PendingBind& pending) {
-  const Symbol uid = pending.request.pod.uid;
-  unreserve(pending);
-  take(pending_.find(uid));
-  context_.cache.remove(uid);
-  if (QueuedPod* entry = context_.queue.find(uid)) context_.queue.putBack(*entry);
+  sendGangs();
 }
 
 void BindingCycle::finished(const Symbol& pod, const BindingPlugin& plugin,
                             const std::string& error) {
-  const auto found = pending_.find(pod);
-  if (found == pending_.end()) return;
-  PendingBind& pending = found->second;
-  if (pending.state != State::kPreBinding || pending.next_plugin == 0 ||
-      plugins_[pending.next_plugin - 1].plugin.get() != &plugin) {
+  PendingBind* found = binds_.find(pod);
+  if (found == nullptr) return;
+  PendingBind& pending = *found;
+  if (pending.state != BindState::kPreBinding || pending.next_plugin == 0 ||
+      binds_.plugins()[pending.next_plugin - 1].plugin.get() != &plugin) {
     return;
   }
   if (error.empty()) {
     run(pending);
     return;
   }
-  pluginFailed(pending, "PreBind", plugin, error);
-}
-
-// The cluster has not changed: without the memory of the node, the pod would go there again.
-void BindingCycle::pluginFailed(const PendingBind& pending, std::string_view point,
-                                const BindingPlugin& plugin, const std::string& error) {
-  const Symbol& uid = pending.request.pod.uid;
-  if (QueuedPod* entry = context_.queue.find(uid)) rememberFailure(*entry, pending.request.node);
-  fail(uid, pluginError(point, plugin, error));
+  binds_.pluginFailed(pending, "PreBind", plugin, error);
 }
 
 bool BindingCycle::reject(const Symbol& pod, const BindingPlugin& plugin,
                           const std::string& error) {
-  const auto found = pending_.find(pod);
-  if (found == pending_.end() || wasSent(found->second.state)) return false;
-  pluginFailed(found->second, "PreBind", plugin, error);
+  PendingBind* found = binds_.find(pod);
+  if (found == nullptr || found->state == BindState::kSent) return false;
+  binds_.pluginFailed(*found, "PreBind", plugin, error);
   return true;
 }
 
 void BindingCycle::postFilter(const kubeapi::Pod& pod, bool frees) {
-  for (const Plugin& each : plugins_) each.plugin->postFilter(pod, frees);
+  for (const auto& each : binds_.plugins()) each.plugin->postFilter(pod, frees);
 }
 
 void BindingCycle::requeue(const ClusterEvent& event) { requeuePods(context_, event); }
 
-void BindingCycle::abandon(const Symbol& uid) {
-  const auto found = pending_.find(uid);
-  if (found != pending_.end()) {
-    if (wasSent(found->second.state)) return;
-    const PendingBind pending = take(found);
-    unreserve(pending);
-    leaveGang(pending, "internal error");
-  }
-  const CachedPod* pod = context_.cache.find(uid);
-  if (pod != nullptr && pod->assumed) release(uid);
-}
-
 bool BindingCycle::cancel(const Symbol& uid, const std::string& why) {
-  const auto found = pending_.find(uid);
-  if (found == pending_.end()) return false;
-  const PendingBind& pending = found->second;
-  const bool withdrawn =
-      pending.state == State::kBinding && context_.ports.binder->cancel(pending.request.pod);
-  if (wasSent(pending.state) && !withdrawn) return false;
-  fail(uid, why, Report::kNone);
+  PendingBind* found = binds_.find(uid);
+  if (found == nullptr) return false;
+  const PendingBind& pending = *found;
+  const bool withdrawn = pending.isIn(BindConfirmation::State::kAwaitingAnswer) &&
+                         context_.ports.binder->cancel(pending.request.pod);
+  if (pending.state == BindState::kSent && !withdrawn) return false;
+  binds_.fail(uid, why, FailureReport::kNone);
   return true;
 }
 
 void BindingCycle::extendersChanged() {
-  for (auto& [uid, pending] : pending_) {
-    if (wasSent(pending.state)) continue;
+  for (auto& [uid, pending] : binds_) {
+    if (pending.state == BindState::kSent) continue;
     pending.request.extender = binderAmong(context_.options.extenders, *pending.pod);
   }
 }
 
-// Removes the pod from the pending ones. The result keeps its last state.
-BindingCycle::PendingBind BindingCycle::take(Pending::iterator found) {
-  PendingBind pending = std::move(found->second);
-  pending_.erase(found);
-  delays_.forget(pending.request.pod.uid);
-  setState(pending, std::nullopt);
-  return pending;
+void BindingCycle::podRead(const PodRef& ref, const std::optional<kubeapi::PodPtr>& pod) {
+  for (const auto& each : binds_.plugins()) each.plugin->podRead(ref, pod);
+  sender_.podRead(ref, pod);
 }
 
-void BindingCycle::unreserve(const PendingBind& pending, Unreserve why) {
-  for (auto each = plugins_.rbegin(); each != plugins_.rend(); ++each) {
-    if ((pending.enabled & each->bit) != 0) each->plugin->unreserve(pending.request.pod.uid, why);
-  }
-}
-
-// Frees what an assumed pod holds, and requeues the pods that may use it.
-void BindingCycle::release(const Symbol& uid) {
-  const ClusterCache::Left left = context_.cache.remove(uid);
-  if (!left.found) return;
-  requeueAfterPodLeft(context_, left.node, *left.pod, left.ports, "AssignedPodDelete");
-}
-
-void BindingCycle::fail(const Symbol& pod, const std::string& message, Report report) {
-  const PendingBind pending = take(pending_.find(pod));
-  const Symbol& uid = pending.request.pod.uid;  // `pod` may be part of what was erased
-  QueuedPod* entry = context_.queue.find(uid);
-  // The binds of the other members cannot be undone, so this one keeps its room.
-  const bool keeps_room = entry != nullptr && pending.barrier != nullptr &&
-                          pending.barrier->state == GangBarrier::State::kOpen &&
-                          report == Report::kEvent && entry->consecutive_errors < kFailuresWithRoom;
-  unreserve(pending,
-            keeps_room && wasSent(pending.state) ? Unreserve::kKeepsRoom : Unreserve::kFailed);
-  release(uid);
-  leaveGang(pending, message);
-  if (entry == nullptr) {
-    attemptEnded(context_, pending.request.pod, pending.attempt, AttemptResult::kError, message);
-    return;
-  }
-  base::log().info("bind failed", {{"pod", kubeapi::objectKey(entry->pod->meta)},
-                                   {"node", pending.request.node.view()},
-                                   {"error", message}});
-  const bool deleted = entry->pod->meta.deletion_time.has_value();
-  Failure failure;
-  failure.message = message;
-  failure.silent = report == Report::kNone || deleted;
-  failure.nomination = Failure::Nomination::kKeep;
-  if (!deleted && !keeps_room && pending.announced) {
-    failure.nomination = Failure::Nomination::kRetract;
-  } else if (!deleted && pending.state == State::kReserving) {
-    failure.nomination = Failure::Nomination::kEnd;  // upstream: clearNominatedNode
-  }
-  failures_.handle(*entry, pending.attempt, failure);
-  if (pending.barrier == nullptr || deleted) return;
-  nominate(context_, entry->pod, keeps_room ? pending.request.node : Symbol());
-  if (!keeps_room && !entry->pod->status.nominated_node.empty())
-    reporter_.clearNomination(*entry->pod);
-}
-
-// Text: schedule_one.go bindingCycle and framework.go RunBindPlugins. The error of an extender
-// stands alone.
-void BindingCycle::failBind(const Symbol& uid, const std::string& message, Report report) {
-  const bool by_extender = pending_.at(uid).request.extender.has_value();
-  const char* const by_us = "binding rejected: running Bind plugin \"DefaultBinder\": ";
-  fail(uid, (by_extender ? "" : by_us) + message, report);
-}
-
-// The pod is on a node, or deleted. `bound`: it is on the node that was decided.
-void BindingCycle::complete(const Symbol& pod, bool bound) {
-  const PendingBind pending = take(pending_.find(pod));
-  if (!bound || waitsForPlugin(pending.state)) {
-    unreserve(pending);
-  } else {
-    for (const Plugin& each : plugins_) {
-      if ((pending.enabled & each.bit) != 0) each.plugin->postBind(pending.request.pod.uid);
-    }
-  }
-  if (bound) reportBound(pending);
-  leaveGang(pending, "it was deleted, or bound by another client");
+void BindingCycle::onPodDelete(const Symbol& uid) {
+  if (binds_.contains(uid)) binds_.complete(uid, false);
 }
 
 void BindingCycle::written(const ObjectWriteAnswer& answer) {
-  for (const Plugin& each : plugins_) {
+  for (const auto& each : binds_.plugins()) {
     if (each.plugin->name() == answer.write.plugin.view()) each.plugin->written(answer);
   }
 }
 
 void BindingCycle::onOtherPod(const kubeapi::PodPtr& pod, bool waits) {
-  for (const Plugin& each : plugins_) each.plugin->onOtherPod(pod, waits);
-  if (!waits) delays_.onPodSettled(*pod);
+  for (const auto& each : binds_.plugins()) each.plugin->onOtherPod(pod, waits);
+  if (!waits) binds_.delays().onPodSettled(*pod);
 }
 
 void BindingCycle::onChange(const ResourceChange& change) {
-  for (const Plugin& each : plugins_) each.plugin->onChange(change);
+  for (const auto& each : binds_.plugins()) each.plugin->onChange(change);
   const auto* node = std::get_if<NodeChange>(&change);
-  if (node != nullptr && node->after == nullptr) failMembersOn(node->before->meta.name);
+  if (node != nullptr && node->after == nullptr) binds_.failMembersOn(node->before->meta.name);
+}
+
+void BindingCycle::makeWayFor(const kubeapi::Pod& daemon) {
+  for (const Symbol& uid : binds_.delays().inTheWayOf(daemon)) {
+    if (binds_.contains(uid)) binds_.decideAgain(uid, {}, kShortWait);
+  }
+}
+
+void BindingCycle::separateReplicas(const kubeapi::Node& opened) {
+  separateWaitingReplicas(context_, binds_, opened);
+}
+
+void BindingCycle::runTimers() {
+  for (const auto& each : binds_.plugins()) each.plugin->runTimers();
+  for (const Symbol& uid : binds_.delays().due()) endYield(uid);
+  sender_.runTimers();
+}
+
+base::SteadyTime BindingCycle::nextTimer() const {
+  base::SteadyTime next = std::min(binds_.delays().nextTimer(), sender_.nextTimer());
+  for (const auto& each : binds_.plugins()) next = std::min(next, each.plugin->nextTimer());
+  return next;
 }
 
 }  // namespace stowage::scheduling

@@ -1,21 +1,15 @@
-// BindingCycle while a pod waits before its bind. Other schedulers do not see an assumed pod, so
-// they may take its capacity, and a drain that begins meanwhile misses it. So every wait ends with
-// another check of the node.
+#include "scheduling/binding/node_recheck.h"
+
 #include <fmt/format.h>
 
 #include <array>
-#include <utility>
 
 #include "scheduling/algorithm/gangs/gang_room.h"
-#include "scheduling/binding/binding_cycle.h"
-#include "scheduling/state/nominations.h"
+#include "scheduling/binding/bind_conflicts.h"
 
 namespace stowage::scheduling {
 
 namespace {
-
-// A bind may take as long to reach the API server.
-constexpr base::Duration kShortWait = std::chrono::milliseconds(250);
 
 constexpr auto kNodeFilters =
     std::to_array<std::string_view>({"NodeUnschedulable", "TaintToleration", "NodeAffinity"});
@@ -41,105 +35,64 @@ std::vector<kubeapi::PodPtr> nominatedByOthers(const Context& context, const Cac
 
 }  // namespace
 
-bool BindingCycle::failsOnRecheck(const PendingBind& pending) {
-  const base::SteadyTime now = context_.clock.now();
+bool failsOnRecheck(Context& context, PendingBinds& binds, const PendingBind& pending) {
+  const base::SteadyTime now = context.clock.now();
   if (now - pending.attempt.bind_started.value_or(now) < kShortWait) return false;
   const Symbol& uid = pending.request.pod.uid;
-  const QueuedPod* entry = context_.queue.find(uid);
-  const CachedPod* pod = context_.cache.find(uid);
+  const QueuedPod* entry = context.queue.find(uid);
+  const CachedPod* pod = context.cache.find(uid);
   if (entry == nullptr || pod == nullptr || !pod->assumed || pod->node->node == nullptr)
     return false;
   const std::string_view filter = pending.waited_for_controller
-                                      ? recheckNode(context_, *entry, *pod, kFiltersOfTiedPod)
-                                      : recheckNode(context_, *entry, *pod, kFiltersBeforeBind);
+                                      ? recheckNode(context, *entry, *pod, kFiltersOfTiedPod)
+                                      : recheckNode(context, *entry, *pod, kFiltersBeforeBind);
   if (filter.empty()) return false;
-  fail(uid, fmt::format("node {} changed while the pod waited for its binding: {} now rejects it",
-                        pending.request.node.view(), filter));
+  binds.fail(uid,
+             fmt::format("node {} changed while the pod waited for its binding: {} now rejects it",
+                         pending.request.node.view(), filter));
   return true;
 }
 
-bool BindingCycle::yields(PendingBind& pending) {
-  if (context_.others.empty() || context_.options.simulated) return false;
-  const QueuedPod* entry = context_.queue.find(pending.request.pod.uid);
-  if (entry == nullptr ||
-      !delays_.mustWait(*entry, *pending.attempt.bind_started, pending.is_preemptor))
+bool keepsNodeAfterYield(Context& context, PendingBinds& binds, StatusReporter& reporter,
+                         const Symbol& uid) {
+  const QueuedPod* entry = context.queue.find(uid);
+  const CachedPod& pod = *context.cache.find(uid);
+  if (entry == nullptr || pod.node->node == nullptr) {
+    binds.decideAgain(uid, {});
     return false;
-  setState(pending, State::kYielding);
-  if (!std::exchange(pending.has_yielded, true)) context_.metrics.bindDelayed();
-  // The pod is assumed, so its nomination would count a second time.
-  endNomination(context_, pending.pod, pending.request.node);
-  return true;
-}
-
-void BindingCycle::endYield(const Symbol& uid) {
-  const auto found = pending_.find(uid);
-  if (found == pending_.end()) return;  // another member of its gang has lost its node
-  const QueuedPod* entry = context_.queue.find(uid);
-  const CachedPod& pod = *context_.cache.find(uid);
-  if (entry == nullptr || pod.node->node == nullptr) return decideAgain(uid, {});
-  const Symbol winner = delays_.schedulerAwaitedBy(uid);
-  delays_.forget(uid);
-  if (!recheckNode(context_, *entry, pod, kNodeFilters).empty()) return decideAgain(uid, {});
-  const std::vector<kubeapi::PodPtr> nominated = nominatedByOthers(context_, pod);
-  if (recheckNode(context_, *entry, pod, kContestedFilters, nominated).empty())
-    return run(found->second);
-  if (!winner.empty()) reporter_.yielded(*entry->pod, pod.node->name, winner);
-  context_.metrics.capacityYielded();
-  decideAgain(uid, winner);
-}
-
-// This is no error. The pod keeps its rank and its condition, which autoscalers may be acting on.
-void BindingCycle::decideAgain(const Symbol& uid, const Symbol& winner, base::Duration pause) {
-  const std::shared_ptr<GangBarrier> barrier = pending_.at(uid).barrier;
-  std::vector<Symbol> pods = {uid};
-  if (barrier != nullptr && barrier->state == GangBarrier::State::kClosed) {
-    barrier->state = GangBarrier::State::kBroken;
-    pods = barrier->members;
-    std::erase_if(pods, [&](const Symbol& each) { return memberOf(*barrier, each) == nullptr; });
   }
-  for (const Symbol& each : pods) {
-    const auto found = pending_.find(each);
-    if (found == pending_.end()) continue;
-    const PendingBind pending = take(found);
-    unreserve(pending);
-    release(each);
-    QueuedPod* entry = context_.queue.find(each);
-    if (entry == nullptr) continue;
-    if (pending.waited_for_controller) reporter_.clearNomination(*entry->pod);
-    if (!winner.empty()) entry->yielded_to = winner;
-    ++entry->attempts;  // both calls below take one back
-    if (pause > base::Duration::zero()) {
-      context_.queue.delay(*entry, context_.clock.now() + pause);
-    } else {
-      context_.queue.putBack(*entry);
-    }
+  const Symbol winner = binds.delays().schedulerAwaitedBy(uid);
+  binds.delays().forget(uid);
+  if (!recheckNode(context, *entry, pod, kNodeFilters).empty()) {
+    binds.decideAgain(uid, {});
+    return false;
   }
+  const std::vector<kubeapi::PodPtr> nominated = nominatedByOthers(context, pod);
+  if (recheckNode(context, *entry, pod, kContestedFilters, nominated).empty()) return true;
+  if (!winner.empty()) reporter.yielded(*entry->pod, pod.node->name, winner);
+  context.metrics.capacityYielded();
+  binds.decideAgain(uid, winner);
+  return false;
 }
 
 // The nodes of a scale-up become ready one after another, and pending pods fill the first one
 // before the second is known. Their binds wait for its DaemonSets anyway, so they can still be
 // corrected.
-void BindingCycle::separateReplicas(const kubeapi::Node& opened) {
-  for (const Symbol& uid : delays_.waiting()) {
-    const PendingBind& pending = pending_.at(uid);
-    const QueuedPod* entry = context_.queue.find(uid);
-    const NodeInfo& node = *context_.cache.find(uid)->node;
+void separateWaitingReplicas(Context& context, PendingBinds& binds, const kubeapi::Node& opened) {
+  for (const Symbol& uid : binds.delays().waiting()) {
+    const PendingBind& pending = binds.at(uid);
+    const QueuedPod* entry = context.queue.find(uid);
+    const NodeInfo& node = *context.cache.find(uid)->node;
     if (entry == nullptr || pending.is_preemptor || pending.barrier != nullptr ||
         node.node == nullptr || node.name == opened.meta.name)
       continue;
-    const ReplicaSpreading* spreading = context_.profiles[entry->profile]->plugins().spreading;
+    const ReplicaSpreading* spreading = context.profiles[entry->profile]->plugins().spreading;
     // The pod counts among its own replicas here, so the last one on the node stays.
-    const auto* replicas = context_.cache.peers().replicas().siblingsOf(*entry->pod);
+    const auto* replicas = context.cache.peers().replicas().siblingsOf(*entry->pod);
     if (spreading != nullptr && replicas != nullptr && replicas->all > 1 &&
         spreading->shareOf(*entry->pod, node.index) == ReplicaSpreading::Share::kAll &&
         suits(opened, *entry->pod))
-      decideAgain(uid, {});
-  }
-}
-
-void BindingCycle::makeWayFor(const kubeapi::Pod& daemon) {
-  for (const Symbol& uid : delays_.inTheWayOf(daemon)) {
-    if (pending_.contains(uid)) decideAgain(uid, {}, kShortWait);
+      binds.decideAgain(uid, {});
   }
 }
 
