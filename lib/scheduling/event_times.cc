@@ -18,7 +18,7 @@ std::string_view labelOf(const PodChange& change) {
   if (change.latest() == nullptr) return "";
   const EventLabels& labels = change.latest()->spec.node_name.empty() ? kUnscheduled : kAssigned;
   if (change.after == nullptr) return labels[2];
-  // The update that binds a pod adds it to the assigned ones.
+  // The update that gives a pod its node counts as AssignedPodAdd.
   const bool known = change.before != nullptr &&
                      change.before->spec.node_name.empty() == change.after->spec.node_name.empty();
   return labels[known ? 1 : 0];

@@ -1,7 +1,7 @@
-// EventTimes: how long the scheduling thread takes to handle a change of the cluster, by event:
-// kube-scheduler's scheduler_event_handling_duration_seconds. One input in ten is measured.
-// Single-threaded: the scheduling thread's. Ownership: clock and sink outlive it. Source of name,
-// buckets and labels: kube-scheduler metrics/metrics.go and eventhandlers.go, v1.36.3.
+// EventTimes measures how long the scheduling thread takes to handle a cluster event, for the
+// metric scheduler_event_handling_duration_seconds. It samples one input in ten. Only the
+// scheduling thread uses it, and the clock and the sink must outlive it. The name, buckets and
+// labels are from kube-scheduler's metrics/metrics.go and eventhandlers.go, v1.36.3.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +14,8 @@
 
 namespace stowage::scheduling {
 
-// The metric label `event` of a change, which lives for ever; "" for inputs that are not measured.
-// The update of a node is always "NodeUpdate"; upstream names what changed.
+// Returns the value of the metric label `event` as a static string, or "" if the input is not
+// measured. A node update is always "NodeUpdate", whereas kube-scheduler names what changed.
 std::string_view eventLabel(const SchedulerInput& input);
 
 class EventTimes {

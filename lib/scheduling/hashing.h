@@ -1,5 +1,5 @@
-// Hashing of values made of symbols and numbers. Inline, pure. The hash only picks a bucket:
-// equality always decides, so a collision costs time and never a wrong answer.
+// HashBuilder combines symbols and numbers into a hash. Callers use the hash only to pick a bucket
+// and then compare the values, so a collision costs time but never gives a wrong answer.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +12,7 @@ namespace stowage::scheduling {
 class HashBuilder {
  public:
   void add(std::uint64_t value) {
-    // Finaliser of splitmix64 over a running sum: cheap and mixes every bit.
+    // The finaliser of splitmix64 is cheap and mixes every bit of the running sum.
     state_ += value + 0x9e3779b97f4a7c15ULL;
     state_ = (state_ ^ (state_ >> 30)) * 0xbf58476d1ce4e5b9ULL;
     state_ = (state_ ^ (state_ >> 27)) * 0x94d049bb133111ebULL;

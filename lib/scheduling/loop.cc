@@ -8,9 +8,9 @@ namespace {
 
 using base::SteadyTime;
 
-// Decisions in a row before the timers are checked again.
+// The loop checks its timers again after this many decisions.
 constexpr int kDecisionsInARow = 64;
-// As often as a scraper looks.
+// The gauges are refreshed about as often as Prometheus scrapes them.
 constexpr base::Duration kPackingPeriod = std::chrono::seconds(15);
 
 template <typename... Handlers>
@@ -72,7 +72,7 @@ void SchedulingLoop::applyAll() {
   }
 }
 
-// False when no pod is due.
+// Schedules pods until input arrives. Returns false if no pod is due or scheduling is off.
 bool SchedulingLoop::decideUntilInput() {
   for (int i = 0; i < kDecisionsInARow; ++i) {
     if (!deciding_.load(std::memory_order_acquire) || !scheduler_.scheduleOne()) return false;
@@ -84,7 +84,7 @@ bool SchedulingLoop::decideUntilInput() {
 
 SteadyTime SchedulingLoop::wakeAt() const {
   const SteadyTime beat = clock_.now() + options_.longest_sleep;
-  // Only a decision clears some of the timers.
+  // Some timers are cleared only by scheduling a pod, so a standby would spin if it woke for them.
   return synced() && deciding_.load(std::memory_order_acquire)
              ? std::min(beat, scheduler_.nextTimer())
              : beat;
@@ -99,7 +99,7 @@ std::size_t SchedulingLoop::run(const std::stop_token& stop) {
     if (now >= scheduler_.nextTimer()) scheduler_.runTimers();
     const bool may_decide = synced() && deciding_.load(std::memory_order_acquire);
     if (now >= packing_due_ || may_decide != packing_shown_) {
-      // Sums over replicas are right when those that do not decide show zeros.
+      // Standby replicas report zeros, so that sums over all replicas are correct.
       scheduler_.reportPacking(may_decide);
       scheduler_.reportBadNodes(may_decide);
       scheduler_.checkSome();

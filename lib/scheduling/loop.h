@@ -21,8 +21,10 @@ namespace stowage::scheduling {
 
 struct LoopOptions {
   std::size_t inbox_capacity = 8192;
-  base::Duration longest_sleep = std::chrono::seconds(1);  // the beat's period when all is quiet
-  base::Duration stop_grace = std::chrono::seconds(2);     // for binds without an answer
+  // An idle loop still records a heartbeat at this interval.
+  base::Duration longest_sleep = std::chrono::seconds(1);
+  // A shutdown waits this long for unanswered binds.
+  base::Duration stop_grace = std::chrono::seconds(2);
 };
 
 class SchedulingLoop {
@@ -32,26 +34,25 @@ class SchedulingLoop {
   SchedulingLoop(const SchedulingLoop&) = delete;
   SchedulingLoop& operator=(const SchedulingLoop&) = delete;
 
-  // Waits while the inbox is full, until `stop`. False, and the input is lost, when stopped or when
-  // the loop has ended.
+  // Queues the input, and waits while the inbox is full. Returns false and drops the input if
+  // `stop` is requested or the loop has ended.
   bool push(SchedulerInput input, const std::stop_token& stop);
 
-  // Does not wait: false also while the inbox is full.
+  // Works like push(), but returns false instead of waiting if the inbox is full.
   bool tryPush(SchedulerInput input);
 
-  // Whether pods may be decided: true while leading. Input is applied either way, so that the
-  // caches of a standby are warm. Off at the start.
+  // Turns scheduling on while this replica is the leader; it is off at first. Input is applied
+  // either way, so that the caches of a standby stay current.
   void setDeciding(bool deciding);
 
-  // The thread's body. After `stop`: no more decisions; ends when every bind has its answer or
-  // stop_grace has passed. Returns the number of binds still without an answer.
+  // Runs the loop. After `stop`, it schedules no more pods, and waits up to stop_grace for the
+  // answers to binds. Returns the number of binds that are still unanswered.
   std::size_t run(const std::stop_token& stop);
 
-  // Time since the last round of the loop: the liveness of the scheduling thread. Zero before
-  // run().
+  // Returns the time since the loop's last heartbeat, for liveness checks. It is zero before run().
   [[nodiscard]] base::Duration sinceBeat() const;
   [[nodiscard]] bool running() const { return running_.load(std::memory_order_acquire); }
-  // CachesSynced has been applied.
+  // Returns true once the initial lists of the watched objects have been applied.
   [[nodiscard]] bool synced() const { return synced_.load(std::memory_order_acquire); }
 
  private:
@@ -72,7 +73,8 @@ class SchedulingLoop {
   std::atomic<bool> deciding_{false};
   std::atomic<bool> synced_{false};
   std::atomic<bool> running_{false};
-  std::atomic<std::int64_t> last_beat_{0};  // steady nanoseconds; 0: never
+  // This is in steady-clock nanoseconds, or 0 before run().
+  std::atomic<std::int64_t> last_beat_{0};
 };
 
 }  // namespace stowage::scheduling

@@ -1,6 +1,6 @@
-// Ports: what scheduling needs from the outside, declared here and implemented by adapters in cmd.
-// All calls come from the scheduling thread, never block it, and answer later through the
-// Scheduler's inputs. Ownership: the implementer outlives the Scheduler.
+// The ports are the interfaces through which the scheduler acts on the cluster. Adapters in cmd
+// implement them and must outlive the Scheduler. All calls come from the scheduling thread and must
+// not block. Their results arrive later as inputs of the Scheduler.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,7 @@ namespace stowage::scheduling {
 
 using base::Symbol;
 
-// Identity of one pod: names are reused, uids are not.
+// Identifies a pod. The UID is needed because names are reused.
 struct PodRef {
   Symbol ns;
   Symbol name;
@@ -39,32 +39,31 @@ struct BindRequest {
 // How a bind ended. binding/bind_answers.h says what follows.
 enum class BindOutcome {
   kBound,         // the pod is on that node, maybe since an earlier bind
-  kConflict,      // 409: the pod has another node or gates, or is being deleted
+  kConflict,      // 409: The pod has another node or scheduling gates, or is being deleted.
   kGone,          // 404: there is no such pod
   kRejected,      // validation or an admission policy refused this pod on this node
   kNoConnection,  // not sent: the API server cannot be reached
-  kFailed,        // not sent, or another 4xx such as 401 or 429: no fault of the node
+  kFailed,        // The bind was not sent, or got a 4xx that is unrelated to the node (401, 429).
   kUnknown,       // timeout, lost connection or 5xx: the pod may be bound
 };
 
 class Binder {
  public:
   virtual ~Binder() = default;
-  // Takes the request, and reports its outcome as a BindAnswer. False: too many requests wait, and
-  // the scheduler has to try again later.
+  // Queues the request, and later reports a BindAnswer. Returns false if the queue is full, in
+  // which case the scheduler must try again later.
   virtual bool bind(const BindRequest& request) = 0;
-  // Withdraws a request. True: it was not sent, never will be, and has no outcome.
+  // Withdraws a request. Returns true if it was not sent yet; it then gets no answer.
   virtual bool cancel(const PodRef& /*pod*/) { return false; }
 };
 
-// Reads one pod from the API server, past every cache. Used after a bind without a clear answer
-// (kUnknown, kConflict), and before a reservation of devices is
-// removed, so that no decision rests on a guess.
+// Reads one pod from the API server, bypassing all caches. The scheduler needs the current state
+// after an unclear bind (kUnknown, kConflict), and before it removes a reservation of devices.
 class PodReader {
  public:
   virtual ~PodReader() = default;
-  // Takes the request, and reports its result as a PodReadAnswer. False: too many requests wait,
-  // and the scheduler has to try again later.
+  // Queues the request, and later reports a PodReadAnswer. Returns false if the queue is full, in
+  // which case the scheduler must try again later.
   virtual bool refetch(const PodRef& pod) = 0;
 };
 
@@ -83,9 +82,10 @@ struct PodStatusPatch {
 class PodStatusWriter {
  public:
   virtual ~PodStatusWriter() = default;
-  // Merges with a patch of the same pod that still waits. Dropped (and counted) when too many wait.
+  // Queues the patch, merging it with a queued patch of the same pod. If the queue is full, the
+  // patch is dropped and counted.
   virtual void patchStatus(const PodStatusPatch& patch) = 0;
-  // False when many patches wait already: what can wait is better written later.
+  // Returns false if many patches are queued. Callers should then postpone writes that can wait.
   [[nodiscard]] virtual bool keepsUp() const { return true; }
 };
 
@@ -101,18 +101,18 @@ struct Eviction {
   PodRef victim;
   PodRef preemptor;
   std::optional<PodStatusPatch>
-      mark;  // DisruptionTarget, written first; nullopt: the pod has it already
+      mark;  // This DisruptionTarget condition is written first, unless the pod already has it.
 };
 
-// The writes of a preemption. Optional: without an Evictor no pod is preempted.
+// Makes the API requests of a preemption. Without an Evictor, no pod is preempted.
 class Evictor {
  public:
   virtual ~Evictor() = default;
-  // Writes the patch with its nomination, and reports the outcome as a NominationAnswer. False: too
-  // many requests wait.
+  // Writes the patch with its nominated node, and later reports a NominationAnswer. Returns false
+  // if the queue is full.
   virtual bool nominate(const PodStatusPatch& patch) = 0;
-  // Marks the victim, deletes it by its uid, and reports the outcome as an EvictionAnswer. False:
-  // too many requests wait.
+  // Sets the victim's condition, deletes it by its UID, and later reports an EvictionAnswer.
+  // Returns false if the queue is full.
   virtual bool evict(const Eviction& eviction) = 0;
 };
 
@@ -120,7 +120,7 @@ struct PodEvent {
   bool warning = false;
   std::string reason;  // "Scheduled", "FailedScheduling"
   std::string action;  // "Binding", "Scheduling"
-  std::string note;    // cut by the recorder
+  std::string note;    // The recorder truncates a long note.
   PodRef pod;
   std::optional<PodRef> related;
   std::string resource_version;
@@ -144,18 +144,18 @@ class EventSink {
   virtual void recordNode(const NodeEvent& event) = 0;
 };
 
-// A gang below its minimum, and what its members on nodes request.
+// Describes a gang that has fewer members on nodes than its minimum, and their total requests.
 struct IdleGang {
   Symbol ns;
   Symbol name;
-  kubeapi::ResourceAmounts requests;  // with "pods"
+  kubeapi::ResourceAmounts requests;  // This includes the resource "pods".
 };
 
-// For series that come and go with their gang, which base::MetricSink cannot show.
+// Exports metric series that disappear with their gang, which base::MetricSink cannot do.
 class GangGauges {
  public:
   virtual ~GangGauges() = default;
-  // Replaces all that were shown.
+  // Replaces the series of the previous call.
   virtual void show(std::vector<IdleGang> gangs) = 0;
 };
 
@@ -163,7 +163,8 @@ class GangGauges {
 struct ClaimVolume {
   kubeapi::ClaimReference claim;
   std::string claim_version;
-  bool mark_by_controller = false;  // with annotation pv.kubernetes.io/bound-by-controller
+  // If true, the write also sets the annotation pv.kubernetes.io/bound-by-controller.
+  bool mark_by_controller = false;
 };
 // Sets the annotation volume.kubernetes.io/selected-node of a PersistentVolumeClaim.
 struct SelectNode {
@@ -177,7 +178,7 @@ struct SetGangCondition {
 // Sets status.phase of Volcano's PodGroup.
 struct SetGangPhase {
   Symbol phase;
-  std::string why = {};  // it stays Pending; becomes its condition
+  std::string why = {};  // This says why the group stays Pending, and goes into its condition.
 };
 
 // Creates the ResourceClaim for the extended resources of a pod, with the pod as its controller.
@@ -189,16 +190,16 @@ struct SetClaimFinalizers {
 };
 struct SetClaimStatus {
   std::vector<kubeapi::ClaimConsumer> reserved_for;
-  kubeapi::AllocationPtr allocate;  // null: the claim has its allocation
+  kubeapi::AllocationPtr allocate;  // If this is null, no new allocation is written.
   bool deallocate = false;
 };
 struct DeleteClaim {};
 // Sets status.extendedResourceClaimStatus of the pod, or removes it if there are no mappings. The
-// condition is the pod's uid.
+// pod's UID is the precondition of this write.
 struct SetExtendedClaimStatus {
   std::vector<kubeapi::ExtendedResourceMapping> mappings;
 };
-// The ObjectWrite names the ResourceClaim.
+// For these writes, ObjectWrite::ns and ObjectWrite::name identify the ResourceClaim.
 using ClaimWrite = std::variant<CreateClaim, SetClaimFinalizers, SetClaimStatus, DeleteClaim,
                                 SetExtendedClaimStatus>;
 
@@ -206,19 +207,19 @@ using ClaimWrite = std::variant<CreateClaim, SetClaimFinalizers, SetClaimStatus,
 // the decision. To write another kind of object, add an alternative to `change`; the build then
 // asks for its request (cmd/scheduler/api/api_object_writer.cc) and its effect in simulations.
 struct ObjectWrite {
-  Symbol plugin;             // that gets the answer
-  PodRef pod;                // that waits for it
+  Symbol plugin;             // This plugin receives the answer.
+  PodRef pod;                // This pod waits for the write.
   std::uint64_t number = 0;  // for the plugin, to recognize answers to an earlier attempt
   Symbol ns;
   Symbol name;
-  std::string resource_version;  // that the decision saw
+  std::string resource_version;  // The decision was based on this version.
   std::variant<ClaimVolume, SelectNode, SetGangCondition, SetGangPhase, ClaimWrite> change;
 };
 
 struct ObjectWriteAnswer {
   ObjectWrite write;
-  std::string error;             // empty: written
-  std::string resource_version;  // of the object as written
+  std::string error;             // It is empty if the write succeeded.
+  std::string resource_version;  // This is the object's version after the write.
   bool conflict = false;         // the object has changed, or is gone: the watch will show it
   bool unknown = false;          // the write may have happened despite the error
 };
@@ -226,8 +227,8 @@ struct ObjectWriteAnswer {
 class ObjectWriter {
  public:
   virtual ~ObjectWriter() = default;
-  // Takes the write, and reports its result as an ObjectWriteAnswer. False: too many requests wait,
-  // and the scheduler has to try again later.
+  // Queues the write, and later reports an ObjectWriteAnswer. Returns false if the queue is full,
+  // in which case the scheduler must try again later.
   virtual bool write(const ObjectWrite& write) = 0;
 };
 

@@ -46,7 +46,7 @@ QueueOptions queueOptions(const SchedulerOptions& options) {
           options.features};
 }
 
-// The name belongs to another pod now: the update stands for the old pod's deletion, too.
+// Returns true if a new pod has taken the name, so that the update implies the old pod's deletion.
 bool isReplacement(const PodChange& change) {
   return change.before != nullptr && change.after != nullptr &&
          !(change.before->meta.uid == change.after->meta.uid);
@@ -96,7 +96,7 @@ class Scheduler::Impl {
     publish();
   }
 
-  // Applies one input. An exception concerns that input alone.
+  // Applies one input. An exception is logged and counted, and does not affect other inputs.
   template <typename Apply>
   void apply(const char* what, std::string_view object, const Apply& apply_it) {
     try {
@@ -178,7 +178,7 @@ Scheduler::~Scheduler() = default;
 
 void Scheduler::handle(const ResourceChange& change) {
   if (const auto* pod = std::get_if<PodChange>(&change); pod != nullptr && isReplacement(*pod)) {
-    // Two inputs: an exception about the old pod must not lose the new one.
+    // The change is split, so that an exception about the old pod cannot lose the new one.
     handle(PodChange{pod->before, nullptr});
     handle(PodChange{nullptr, pod->after});
     return;

@@ -38,63 +38,68 @@ class Scheduler {
   Scheduler(const Scheduler&) = delete;
   Scheduler& operator=(const Scheduler&) = delete;
 
-  // A watched object was added, updated or deleted. In watch order per object.
+  // Applies an added, updated or deleted object. The changes of each object must be in watch order.
   void handle(const ResourceChange& change);
   // The API server lets the scheduler read a resource, or refuses it. Pods may be preempted once
   // PodDisruptionBudgets can be read.
   void handle(const AccessChange& change);
   void handle(const GangInput& input);
-  // What became of a request to one of the ports.
+  // Applies the result of a request to one of the ports.
   void handle(const Answer& answer);
 
   // From the next decision on, `options` apply, except for seed and verify_caches. Waiting pods
   // keep their place and history and are tried again. Pods of a removed profile leave the queue,
   // pods of a new one enter it. Binds, writes of plugins and evictions under way go on.
   void reconfigure(SchedulerOptions options);
-  // The same with other features alone.
+  // Works like reconfigure(), but changes only the features.
   void setFeatures(const kubeapi::SchedulerFeatures& features);
   [[nodiscard]] const kubeapi::SchedulerFeatures& features() const;
 
-  // Tries the next pod that is due. False when none is.
+  // Tries to schedule the next pod that is due. Returns false if there was nothing to do.
   bool scheduleOne();
-  // Moves pods whose time has come. Cheap; call when nextTimer() has passed.
+  // Handles expired backoffs, waits and reservations. It is cheap; call it once nextTimer() has
+  // passed.
   void runTimers();
-  // Shows how well the cluster is filled, and its gangs; zeros while another instance leads.
-  // Linear in the nodes.
+  // Updates the gauges of packing, reservations and gangs, which are zero unless `leading`. The
+  // cost is linear in the number of nodes.
   void reportPacking(bool leading);
-  // Reports nodes on which pods fail that run elsewhere, by a gauge and, when this instance leads,
-  // by events.
+  // Reports nodes on which pods fail although their workloads run on other nodes. It sets a gauge,
+  // and records events if `leading`.
   void reportBadNodes(bool leading);
-  // Compares the sums of some nodes with their pods; all of them in turn.
+  // Checks that the cached totals of a few nodes match their pods. Successive calls cover all
+  // nodes.
   void checkSome();
   [[nodiscard]] base::SteadyTime nextTimer()
-      const;  // SteadyTime::max() when nothing waits for time
+      const;  // Returns SteadyTime::max() if no timer is set.
 
-  // What would become of the pod now, in profileOf() it. Decides nothing.
+  // Reports how the pod would be scheduled now under its profile, without scheduling it.
   PodInspection inspect(const kubeapi::PodPtr& pod, const InspectOptions& options = {});
-  // What is held now.
+  // Describes the scheduler's current state, for debugging.
   [[nodiscard]] StateDump dump(const DumpRequest& request);
-  // What another Scheduler needs to decide alike; see report/scheduler_state.h.
+  // Returns what another Scheduler needs to make the same decisions (report/scheduler_state.h).
   [[nodiscard]] SchedulerState state();
   void restore(const SchedulerMemory& memory);
-  // Packing takes a new estimate from the last arrivals: the one that restore() gives another
-  // Scheduler. Without this call, the estimate also depends on when it was last renewed.
+  // Recomputes the packing score's estimate of future pods from the recently arrived pods, as
+  // restore() does in another Scheduler. Without this call, the estimate also depends on when it
+  // was last renewed.
   void replayArrivals();
 
-  // For a plan, which moves pods in the cache itself. No input may follow such a move.
+  // Exposes the cluster to a planner that moves pods directly in the cache. Do not call handle()
+  // after such a move.
   const ClusterView& view();
-  // The profile that the pod's scheduler name picks, else the first.
+  // Returns the profile with the pod's scheduler name, or the first profile if none matches.
   ProfileRunner& profileOf(const kubeapi::Pod& pod);
 
-  // For the rebalancer.
+  // The rebalancer uses this to reserve capacity for the pods that it moves.
   MoveReservations& moves();
   // The part of state() that says which nodes pods avoid. Its cost does not grow with the pods.
   [[nodiscard]] SchedulerMemory avoidedNodes() const;
   void setHotNodes(std::vector<Symbol> nodes);
 
   [[nodiscard]] QueueCounts queueCounts() const;
-  [[nodiscard]] std::size_t assumedPods() const;  // decided, not yet confirmed by the watch
-  // Binds without an answer: an orderly stop waits for these.
+  // Counts the pods that have a selected node, but that the watch does not yet show on it.
+  [[nodiscard]] std::size_t assumedPods() const;
+  // Counts the unanswered binds, which a graceful shutdown waits for.
   [[nodiscard]] std::size_t outstandingBinds() const;
   [[nodiscard]] std::size_t nodeCount() const;
   [[nodiscard]] std::size_t podCount() const;  // pods that occupy nodes, assumed ones included

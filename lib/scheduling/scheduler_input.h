@@ -7,7 +7,7 @@
 //   CachesSynced    the first lists are complete            from informers
 //   Inspection      a question about the scheduler's state  from HTTP pages
 //
-// Value types.
+// All inputs are value types.
 #pragma once
 
 #include <functional>
@@ -26,25 +26,26 @@ namespace stowage::scheduling {
 
 class Scheduler;
 
-// To Binder::bind.
+// The result of Binder::bind().
 struct BindAnswer {
   BindRequest request;
   BindOutcome outcome = BindOutcome::kUnknown;
   std::string message;
 };
-// To PodReader::refetch.
+// The result of PodReader::refetch().
 struct PodReadAnswer {
   PodRef ref;
-  // nullopt: the read failed and is tried again. Null: no pod has that name now.
+  // This is nullopt if the read failed and must be retried, and a null pointer if no pod has the
+  // name.
   std::optional<kubeapi::PodPtr> pod;
 };
-// To Evictor::nominate.
+// The result of Evictor::nominate().
 struct NominationAnswer {
   PodRef pod;
   WriteOutcome outcome = WriteOutcome::kFailed;
   std::string message;
 };
-// To Evictor::evict.
+// The result of Evictor::evict().
 struct EvictionAnswer {
   Eviction eviction;
   WriteOutcome outcome = WriteOutcome::kFailed;
@@ -54,12 +55,13 @@ struct EvictionAnswer {
 using Answer = std::variant<BindAnswer, PodReadAnswer, NominationAnswer, EvictionAnswer,
                             ObjectWriteAnswer, ExtenderAnswer>;
 
-// Only gangs read these, so they are watched once the cluster has one. They are in no snapshot.
+// Only gang scheduling reads Jobs and ResourceQuotas, so they are watched once the cluster has a
+// gang. Snapshots do not contain them.
 using JobChange = ObjectChange<kubeapi::WorkloadController>;
 using QuotaChange = ObjectChange<kubeapi::ResourceQuota>;
 using GangInput = std::variant<JobChange, QuotaChange>;
 
-// Every object of the first lists has been pushed before this: decisions may begin.
+// Signals that all objects of the initial lists have been pushed, so scheduling may begin.
 struct CachesSynced {};
 // Runs on the scheduling thread. Must be short and must not throw.
 using Inspection = std::function<void(Scheduler&)>;

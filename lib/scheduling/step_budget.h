@@ -1,6 +1,7 @@
-// StepBudget: the work of one attempt, in steps of about 50 ns. Selectors, searches for devices and
-// the trials of a gang spend them, stop when none are left, and go on in the next attempt. Steps,
-// unlike a timeout, give the same decisions on every machine. Single-threaded.
+// StepBudget limits the work of one scheduling attempt, counted in steps of about 50 ns. Selectors,
+// device searches and trial placements of gangs spend steps. When none are left, they stop and
+// continue in the next attempt. Unlike a timeout, steps give the same decisions on every machine.
+// The class is single-threaded.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,7 @@ class StepBudget {
   };
 
  public:
-  // Outside of one there is no limit.
+  // Provides a fresh budget for as long as it lives. Without an Attempt, work is not limited.
   class Attempt {
    public:
     Attempt(StepBudget& budget, bool limited)
@@ -27,7 +28,7 @@ class StepBudget {
     }
     ~Attempt() {
       budget_.now_ = outer_;
-      budget_.repeats_ = false;  // after an exception
+      budget_.repeats_ = false;  // An exception in repeat() would have left this set.
       ++budget_.period_;
     }
     Attempt(const Attempt&) = delete;
@@ -39,8 +40,8 @@ class StepBudget {
   };
 
   void spend(std::int64_t steps) { now_.spent += steps; }
-  // For work that repeats what earlier attempts have found: it is counted, but takes nothing from
-  // the steps that are left.
+  // Runs work that repeats what earlier attempts have found. Its steps count in spent(), but do not
+  // reduce left().
   template <typename Work>
   void repeat(const Work& work) {
     const Account before = now_;
@@ -49,7 +50,7 @@ class StepBudget {
     repeats_ = repeated;
     now_.limit = before.limit + now_.spent - before.spent;
   }
-  // Something was left undone for lack of steps.
+  // Records that work was left undone because the steps ran out.
   void postpone() { ++postponed_; }
 
   [[nodiscard]] bool limited() const { return now_.limited; }
@@ -58,10 +59,11 @@ class StepBudget {
   [[nodiscard]] std::int64_t left() const {
     return now_.limited && !repeats_ ? now_.limit - now_.spent : kStepsOfAttempt;
   }
-  // What comes before the filters may take a quarter. Scores come last, and may overdraw by half.
+  // Work before the filters may use a quarter of the budget. Scoring comes last, and may exceed the
+  // budget by half.
   [[nodiscard]] bool allowsPreparation() const { return left() > kStepsOfAttempt / 4 * 3; }
   [[nodiscard]] bool allowsScores() const { return left() > -kStepsOfAttempt / 2; }
-  // Both only rise: when an attempt begins or ends, and with postpone().
+  // period() increases when an attempt begins or ends. postponed() counts the calls of postpone().
   [[nodiscard]] std::uint64_t period() const { return period_; }
   [[nodiscard]] std::uint64_t postponed() const { return postponed_; }
 

@@ -32,16 +32,16 @@ using kubeapi::ObjectChange;
 // The feature that is off while a resource cannot be read. It also says how long the first decision
 // waits for the first list of the resource.
 enum class NeededFor : std::uint8_t {
-  kScheduling,        // waits until the list has arrived
-  kPreemption,        // waits until the first error of any kind, at most
-  kVolumes,           // waits until the API server refuses the resource (403, 404), at most
-  kDefaultSpreading,  // waits as kVolumes; only watched if a profile spreads pods by default
+  kScheduling,        // Waits until the list has arrived.
+  kPreemption,        // Waits for the list or for the first error of any kind.
+  kVolumes,           // Waits for the list or for a refusal (403, 404).
+  kDefaultSpreading,  // Waits like kVolumes. Watched only if a profile spreads pods by default.
   kPodGroups,         // optional
   kDevices,           // optional
 };
 
-// Many clusters lack the resource or the permission, which is no fault. The scheduler watches it
-// once it can be listed, and the first decision waits for one try.
+// It is normal for a cluster to lack an optional resource or the permission for it. The scheduler
+// watches it once it can be listed, and the first decision waits for one attempt to list it.
 constexpr bool isOptional(NeededFor needed_for) { return needed_for >= NeededFor::kPodGroups; }
 
 enum class Scope : std::uint8_t { kCluster, kNamespaced };
@@ -53,10 +53,11 @@ struct WatchedResource {
   const char* kind;
   Scope scope;
   NeededFor needed_for;
-  const char* event = "";  // its name in the metric label `event`; "": its changes are not measured
+  // This is the prefix of the metric label `event`, or "" if changes are not measured.
+  const char* event = "";
   const char* version = "v1";
 
-  // "v1", "apps/v1".
+  // Returns, for example, "v1" or "apps/v1".
   [[nodiscard]] std::string apiVersion() const {
     return *group == '\0' ? version : std::string(group) + "/" + version;
   }
@@ -141,8 +142,8 @@ concept DeviceResource = watchedResource<T>().needed_for == NeededFor::kDevices;
 // whenever it changes.
 template <typename T>
 struct ResourceAccess {
-  std::string refusal;  // in the API server's words; "": the resource can be read
-  bool served = true;   // false: the cluster lacks the resource
+  std::string refusal;  // This is the API server's error, or "" if the resource can be read.
+  bool served = true;   // This is false if the cluster lacks the resource.
 };
 
 template <typename Table>
@@ -159,8 +160,8 @@ using AccessChange = InputsOf<decltype(kWatchedResources)>::Access;
 using PodChange = ObjectChange<kubeapi::Pod>;
 using NodeChange = ObjectChange<kubeapi::Node>;
 
-// "NodeAdd", "storage.k8s.io/CSINodeDelete": the metric label `event`, which lives for ever. "" if
-// changes of the resource are not measured.
+// Returns the metric label `event` as a static string, such as "NodeAdd" or
+// "storage.k8s.io/CSINodeDelete". Returns "" if changes of the resource are not measured.
 template <typename T>
 std::string_view changeLabel(const ObjectChange<T>& change) {
   static const std::string kEvent = watchedResource<T>().event;

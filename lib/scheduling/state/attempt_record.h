@@ -1,5 +1,5 @@
-// AttemptRecord: what is remembered of a scheduling attempt until it ends, and its end in metrics
-// and traces. Plain value.
+// AttemptRecord holds the data of a scheduling attempt until attemptEnded() reports it in metrics
+// and traces. It is a plain value.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,11 @@
 namespace stowage::scheduling {
 
 struct AttemptRecord {
-  std::uint32_t profile = 0;  // its number
+  std::uint32_t profile = 0;  // This is an index into Context::profiles.
   std::uint32_t attempts = 0;
   base::SteadyTime started{};
   DecisionTimes times = {};
-  Symbol node = {};  // that was selected; empty: none
+  Symbol node = {};  // This is the selected node, or empty if there is none.
   std::optional<base::SteadyTime> bind_started = std::nullopt;
 };
 

@@ -26,7 +26,7 @@ namespace stowage::scheduling {
 struct Context {
   [[nodiscard]] const kubeapi::SchedulerFeatures& features() const { return options.features; }
 
-  // From the program.
+  // The program that creates the Scheduler provides these.
   const SchedulerOptions& options;
   const SchedulerPorts& ports;
   base::Clock& clock;
@@ -35,16 +35,16 @@ struct Context {
   SchedulingQueue& queue;
   std::vector<std::unique_ptr<ProfileRunner>>& profiles;
   SchedulingMetrics& metrics;
-  // What decisions respect besides the cache: nodes promised to pods, and nodes to avoid.
+  // Besides the cache, decisions respect capacity that is reserved for pods, and nodes to avoid.
   Nominator& nominator;
   RestartReservations& reservations;
   NodeOutcomes& outcomes;
-  // The number of calls of requeuePods(): a result of an extender is old after another call.
+  // Counts the calls of requeuePods(). An extender's result is stale once this has changed.
   std::uint64_t events = 0;
-  // Of them, those that may have made room on a node.
+  // Counts those calls whose event may have freed or added capacity on a node.
   std::uint64_t room_events = 0;
-  // The number of changes to the configuration, and to whether disruption budgets are known. They
-  // end KnownFailures, as a change to the cache does.
+  // Counts changes to the configuration, and to whether disruption budgets are known. Like a change
+  // to the cache, they invalidate the remembered scheduling failures (KnownFailures).
   std::uint64_t rule_changes = 0;
   AvoidedByAll avoided_by_all = {};
   Vacancies vacancies = {};
@@ -52,13 +52,14 @@ struct Context {
   SurgePods surges = {};
 };
 
-// Replaces the pod of the entry by its present state. True: it has another shape now.
+// Stores a newer version of the pod in its queue entry. Returns true if its shape (the scheduling
+// requirements that equal pods share) has changed.
 bool replacePodAndShape(Context& context, QueuedPod& entry, const kubeapi::PodPtr& pod);
-// The popped pod becomes unschedulable: it waits for an event that one of these plugins asks for.
+// Marks a popped pod as unschedulable, until an event occurs that matters to one of these plugins.
 void waitForEvent(Context& context, QueuedPod& entry, PluginSet unschedulable_plugins);
-// Takes a pod out of the queue for good, with its shape and its share of the gauges.
+// Removes a pod from the queue and the gauges for good, and releases its shape.
 void dropFromQueue(Context& context, QueuedPod& entry);
-// Takes the pod's share out of the gauge unschedulable_pods.
+// Stops counting the pod in the gauge unschedulable_pods.
 void uncountUnschedulable(Context& context, QueuedPod& entry);
 
 PodRef refOf(const kubeapi::Pod& pod);

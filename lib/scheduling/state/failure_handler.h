@@ -1,7 +1,7 @@
-// FailureHandler: what happens to a pod whose attempt failed, in the scheduling cycle or in the
-// binding cycle: metrics, its place in the queue, event and condition. Single-threaded.
-// state/requeue.h says when the pod is tried again.
-// Source of the semantics: kube-scheduler schedule_one.go (handleSchedulingFailure), v1.36.3.
+// FailureHandler handles a failed attempt of the scheduling cycle or the binding cycle. It returns
+// the pod to the queue, updates the metrics, and writes the event and the condition.
+// state/requeue.h says when the pod is retried. It is single-threaded, and follows kube-scheduler's
+// schedule_one.go (handleSchedulingFailure), v1.36.3.
 #pragma once
 
 #include <cstdint>
@@ -16,15 +16,15 @@ namespace stowage::scheduling {
 struct Failure {
   AttemptResult result = AttemptResult::kError;
   std::string message = {};
-  // The pod waits for an event that one of these asks for. None: it is tried again after its
-  // backoff.
+  // The pod waits for an event that matters to one of these plugins. If the set is empty, the pod
+  // is retried after its backoff.
   PluginSet unschedulable_plugins = 0;
   enum class Nomination : std::uint8_t {
     kKeep,
     kEnd,      // the pod's nominated node is of no use to it any more
-    kRetract,  // takes back StatusReporter::expects(), which the watch may not show yet
+    kRetract,  // Clears the nominated node written in PreBind, even if the watch has not shown it.
   } nomination = Nomination::kEnd;
-  bool silent = false;  // no event and no condition
+  bool silent = false;  // If true, no event or condition is written.
 };
 
 class FailureHandler {

@@ -13,7 +13,8 @@ using placement::NodeIndex;
 
 constexpr std::string_view kNominationEnded = "AssignedPodDelete";
 
-// Pods up to `highest_priority` left the reserved resources alone. Now they may have them.
+// Requeues the pods up to `highest_priority`, which could not use the capacity while it was
+// reserved.
 void requeueAfterNomination(Context& context, const kubeapi::Pod& pod, const Symbol& node,
                             std::int32_t highest_priority) {
   const NodeIndex index = node.empty() ? placement::kNoNode : context.cache.state().findNode(node);

@@ -1,6 +1,7 @@
-// Nominations (queue/nominator.h) as they begin and end, and the waiting pods that this concerns.
-// How nominations bear on decisions: algorithm/nominated_pods.h. Single-threaded.
-// Source of the semantics: kube-scheduler eventhandlers.go, v1.36.3.
+// These functions start and end nominations, which reserve capacity on a node for a pending pod
+// (queue/nominator.h). They also requeue the pods that may use capacity that becomes free.
+// algorithm/nominated_pods.h says how nominations affect decisions. The functions are
+// single-threaded, and follow kube-scheduler's eventhandlers.go, v1.36.3.
 #pragma once
 
 #include "scheduling/state/context.h"
@@ -20,8 +21,9 @@ void expireReservations(Context& context);
 // The pod was placed on that node, or deleted (empty node). Frees what was reserved for it.
 void endNomination(Context& context, const kubeapi::PodPtr& pod, const Symbol& placed_on);
 
-// A pod left the node, or the node was deleted. Requeues our pods that are nominated there, unless
-// a victim is still leaving: they have nothing to wait for, even if the node is still too small.
+// Call this when a pod has left the node or the node was deleted. Unless a preemption victim is
+// still terminating, it requeues our pods that are nominated there. They have nothing more to wait
+// for, even if they still do not fit.
 void requeueNominated(Context& context, const Symbol& node);
 
 }  // namespace stowage::scheduling

@@ -10,9 +10,10 @@ namespace stowage::scheduling {
 
 namespace {
 
-// A pod that a busy scheduler has not tried for this long is not merely far back in its queue.
+// If an active scheduler has not tried a pod for this long, we stop expecting that it soon will.
 constexpr base::Duration kLongestBacklog = std::chrono::minutes(5);
-// For this long after a pod has passed up capacity, only new capacity on a node counts for it.
+// If a pod was not placed although it fitted, then for this long only new capacity on a node makes
+// us expect its placement. Other cluster events do not.
 constexpr base::Duration kPassedUpMemory = std::chrono::minutes(5);
 constexpr base::Duration kLongestYieldPeriod = std::chrono::minutes(1);
 constexpr std::size_t kMaxExpectedPods = 1024;

@@ -1,6 +1,7 @@
-// OtherSchedulers: the pending pods of other schedulers, and when each last got a reason to be
-// placed. It also knows which replacements and DaemonSet pods are about to be created.
-// Single-threaded. Memory follows the numbers of pending pods and nodes.
+// OtherSchedulers tracks the pending pods of other schedulers, and when each was last woken, that
+// is, when its scheduler had a reason to try it. It also tracks the replacements and DaemonSet pods
+// that are about to be created. It is single-threaded, and its memory is proportional to the
+// numbers of pending pods and nodes.
 #pragma once
 
 #include <deque>
@@ -31,18 +32,17 @@ class OtherSchedulers {
   void setPending(const kubeapi::PodPtr& pod, base::SteadyTime now);
   // Returns false if the pod was not pending.
   bool removePending(const kubeapi::Pod& pod, base::SteadyTime now);
-  // The pod had the time to take capacity that it fits, and did not.
+  // Records that the pod's scheduler had time to place it on free capacity, and did not.
   void passedUp(const base::Symbol& uid, base::SteadyTime now);
 
-  // The end of a pod wakes our pods, and makes its controller create a replacement at the same
-  // moment.
+  // A replacement that does not exist yet. When a pod ends, its controller creates the replacement
+  // just as our pending pods are retried, so they compete for the freed capacity.
   struct ExpectedPod : PendingPod {
     base::Symbol former_node;
   };
   [[nodiscard]] const std::deque<ExpectedPod>& expected() const { return expected_; }
   void expectReplacementOf(const kubeapi::Pod& ended, base::SteadyTime now);
-  // Removes and returns the expected pod that the new pod stands for. Returns null if there is
-  // none.
+  // Removes and returns the expected pod that matches the created pod, or null if none does.
   kubeapi::PodPtr takeExpected(const kubeapi::Pod& created, base::SteadyTime now);
 
   // The events that requeue our pods wake the other schedulers, too.
@@ -53,14 +53,14 @@ class OtherSchedulers {
   void onDaemonPlaced(const kubeapi::Pod& pod);
 
   struct NodeTimes {
-    base::SteadyTime freed = kNever;   // it gained capacity while pods were pending
-    base::SteadyTime opened = kNever;  // it joined, lost a taint or got other labels
-    // When a pod left that has no successor yet, by the uid of its DaemonSet.
+    base::SteadyTime freed = kNever;   // The node gained capacity while pods were pending.
+    base::SteadyTime opened = kNever;  // The node joined, lost a taint or changed labels.
+    // Maps a DaemonSet's UID to the time when its pod left the node, until a successor is placed.
     std::unordered_map<base::Symbol, base::SteadyTime> missing_daemons;
   };
   [[nodiscard]] const NodeTimes& timesOf(const base::Symbol& node) const;
-  // When the pod's scheduler last got a reason to place it on the node. `by_any_event`: changes
-  // elsewhere may help the pod, as with volumes and rules between pods.
+  // Returns when the pod's scheduler last had a reason to place it on the node. Set `by_any_event`
+  // if changes elsewhere may help the pod, as with volumes and inter-pod affinity.
   [[nodiscard]] base::SteadyTime wokenAt(const PendingPod& pod, const NodeTimes& node,
                                          bool by_any_event) const;
   [[nodiscard]] bool empty() const {
@@ -70,14 +70,16 @@ class OtherSchedulers {
  private:
   struct Activity {
     std::size_t pending = 0;
-    base::SteadyTime last = kNever;  // when it last bound a pod, or reported about one
+    // This is when the scheduler last bound a pod or reported one as unschedulable.
+    base::SteadyTime last = kNever;
   };
 
   void forgetOldExpected(base::SteadyTime now);
 
   PendingPods pending_;
-  std::deque<ExpectedPod> expected_;                       // oldest first
-  std::unordered_map<base::Symbol, Activity> schedulers_;  // by name; those with pending pods
+  std::deque<ExpectedPod> expected_;  // oldest first
+  // Holds the schedulers that have pending pods, by name.
+  std::unordered_map<base::Symbol, Activity> schedulers_;
   std::unordered_map<base::Symbol, NodeTimes> nodes_;
   base::SteadyTime last_event_ = kNever;
 };

@@ -12,21 +12,21 @@
 namespace stowage::scheduling {
 namespace {
 
-// A pod left a node, or requests less there.
+// Returns true if a pod has left a node or lowered its requests.
 bool freesResources(const ClusterEvent& event) {
   return event.is(EventResource::kAssignedPod,
                   ActionType::kDelete | ActionType::kUpdatePodScaleDown);
 }
 
-// Other events of assigned pods happen all the time, and only rules between pods read them and the
-// labels of namespaces.
+// Returns true for events that only inter-pod filters read. These are changes of namespaces, and
+// the very frequent changes of assigned pods that free no resources.
 bool concernsInterPodFiltersOnly(const ClusterEvent& event) {
   return event.resource == EventResource::kNamespace ||
          (event.resource == EventResource::kAssignedPod && !freesResources(event));
 }
 
-// The queueing hint of preemption: a pod left a node, or requests less there. A waiting pod that
-// still does not fit that node may fit now without the pods of lower priority.
+// Decides whether freed resources make preemption worth another try. A waiting pod that still does
+// not fit the node may now fit if the pods of lower priority are evicted.
 class PreemptionHint {
  public:
   PreemptionHint(const Context& context, const ClusterEvent& event)
@@ -40,7 +40,8 @@ class PreemptionHint {
     const std::int32_t priority = entry.pod->spec.priority;
     if (!matters_ || (entry.unschedulable_plugins & fit) == 0 || entry.pod->spec.preempt_never)
       return false;
-    // The waiting pod could have evicted a pod of lower priority before: its end changes nothing.
+    // If the pod that left had a lower priority, it could already have been preempted, so nothing
+    // has changed.
     if (event_.pod_before != nullptr && event_.pod_before->spec.priority < priority) return false;
     const auto [known, is_new] = known_.try_emplace({entry.profile, entry.shape, priority}, false);
     if (is_new) known->second = fitsWithoutLowerPriorities(entry, priority);
@@ -107,8 +108,8 @@ class QueueingHints {
 
  private:
   PluginSet interPodHints(const QueuedPod& entry, const ProfileRunner& profile) {
-    // Labels that number replicas are no part of the signature, but the terms of the other pod may
-    // select by them.
+    // A signature omits labels that hold a replica's index. If the anti-affinity of the event's pod
+    // selects by such labels, replicas cannot share an answer.
     if (entry.signature == nullptr || names_replicas_)
       return profile.plugins().inter_pod.queueingHints(*entry.pod, event_);
     const auto [at, is_new] = by_signature_.try_emplace(entry.signature.get(), 0);

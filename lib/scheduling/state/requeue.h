@@ -29,12 +29,12 @@ namespace stowage::scheduling {
 
 // Moves the waiting pods that the event may help to active or backoff.
 void requeuePods(Context& context, const ClusterEvent& event);
-// A pod left a node: its resources are free. `node` may be null; `pod` is its last state.
+// Call this when a pod has left a node. `node` may be null, and `pod` is the pod's last state.
 void requeueAfterPodLeft(Context& context, const NodeInfo* node, const kubeapi::Pod& pod,
                          const std::vector<kubeapi::HostPort>& ports, std::string_view label);
-// A pod on a node requests less than before.
+// Call this when a pod on a node has lowered its requests.
 void requeueAfterPodShrank(Context& context, const NodeInfo& node, std::string_view label);
-// The cache has applied the update of a pod that is on a node.
+// Call this after the cache has applied the update of a pod that is on a node.
 void requeueAfterPlaced(Context& context, const ClusterCache::PlacedChange& change,
                         const kubeapi::PodPtr& pod);
 

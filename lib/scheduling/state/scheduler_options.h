@@ -19,26 +19,28 @@ namespace stowage::scheduling {
 struct SchedulerOptions {
   std::vector<Profile> profiles;  // at least one, unique names
   std::vector<ExtenderSpec> extenders;
-  // Pods are decided as by the kube-scheduler that has these.
+  // The scheduler behaves like a kube-scheduler that has these features.
   kubeapi::SchedulerFeatures features;
   base::Duration pod_initial_backoff = std::chrono::seconds(1);
   base::Duration pod_max_backoff = std::chrono::seconds(10);
-  base::Duration unschedulable_flush = std::chrono::minutes(5);  // longest stay without an event
+  // An unschedulable pod is retried after this time, even without an event.
+  base::Duration unschedulable_flush = std::chrono::minutes(5);
   config::GangsConfig gangs;
-  // The members of an incomplete gang get their condition when it has not changed for so long.
-  // Most gangs are complete before, and cost no writes.
+  // The members of an incomplete gang get their PodScheduled condition once the gang has been
+  // unchanged for this long. Most gangs are complete sooner, and so cause no writes.
   base::Duration incomplete_gang_delay = std::chrono::seconds(2);
-  // A pod waits so long for a missing ResourceClaim before its condition says so.
+  // A pod waits this long for a missing ResourceClaim before its condition reports the claim.
   base::Duration missing_claim_delay = std::chrono::seconds(30);
-  // Recompute and compare at every decision (debug, tests); a difference ends the process.
+  // For tests and debugging, recomputes cached data at every decision and aborts if it differs.
   bool verify_caches = false;
-  // Reject a pod without an attempt if one of the same signature has just failed. False: tests.
+  // Rejects a pod without an attempt if an equivalent pod has just failed. Only tests turn this
+  // off.
   bool reject_known_failures = true;
-  // A simulation shares nothing: it logs no failed attempt, limits none by steps, and gives other
-  // schedulers no time.
+  // A simulation does not log failed attempts, limit the work of an attempt, or wait for other
+  // schedulers.
   bool simulated = false;
   std::size_t max_shapes = 4096;
-  std::uint64_t seed = 1;  // where a search for victims begins among the nodes
+  std::uint64_t seed = 1;  // Seeds the choice of the node where a search for victims begins.
 };
 
 struct SchedulerPorts {

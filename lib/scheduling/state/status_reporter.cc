@@ -65,7 +65,7 @@ void StatusReporter::skippedDeleting(const kubeapi::Pod& pod, const std::string&
        scheduler_name);
 }
 
-// `changes`: whether the server would see anything new in it.
+// Sets `changes` to whether the patch differs from the pod's current condition.
 PodStatusPatch StatusReporter::conditionOf(const kubeapi::Pod& pod, std::string_view reason,
                                            const std::string& message, bool& changes) const {
   static const Symbol type("PodScheduled");
@@ -201,7 +201,7 @@ void StatusReporter::preempted(const PodRef& victim, std::string_view resource_v
   PodEvent event;
   event.reason = "Preempted";
   event.action = "Preempting";
-  // Text: framework/preemption/executor.go.
+  // The text is from kube-scheduler's framework/preemption/executor.go.
   event.note = "Preempted by pod " + preemptor.uid.str() + " on node " + node.str();
   if (in_memory) event.note += " (in kube-scheduler memory).";
   event.pod = victim;

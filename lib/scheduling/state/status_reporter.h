@@ -1,6 +1,6 @@
-// StatusReporter: what users see of a decision: events and the PodScheduled condition, in
-// kube-scheduler's words. Single-threaded; writes through the ports. Source: kube-scheduler
-// schedule_one.go (handleSchedulingFailure, bind), v1.36.3.
+// StatusReporter shows decisions to users, as events and as the PodScheduled condition. It is
+// single-threaded and writes through the ports. The texts are from kube-scheduler's schedule_one.go
+// (handleSchedulingFailure, bind), v1.36.3.
 #pragma once
 
 #include <cstdint>
@@ -19,28 +19,28 @@ namespace stowage::scheduling {
 inline constexpr std::string_view kEvaluationCompleted = "SchedulerEvaluationCompleted";
 inline constexpr std::string_view kDeferredPodResize = "DeferredPodResize";
 
-// Adds the scheduler that took the pod's capacity, if one has, to the message of its condition.
+// If another scheduler took the pod's capacity, appends that scheduler's name to the message.
 std::string withYieldNote(const QueuedPod& entry, std::string message);
 
 class StatusReporter {
  public:
   StatusReporter(const SchedulerPorts& ports, base::Clock& clock) : ports_(ports), clock_(clock) {}
 
-  // Event Scheduled.
+  // Records the event Scheduled.
   void scheduled(const BindRequest& request, std::string_view resource_version,
                  const std::string& scheduler_name);
   // Sets status.nominatedNodeName to the node for which the pod waits in PreBind.
   void expects(const BindRequest& request);
-  // Event FailedScheduling, and the condition when it would change something. `reason` is
-  // "Unschedulable" or "SchedulerError". `clear_nomination`: clears status.nominatedNodeName.
+  // Records the event FailedScheduling, and writes the condition if it has changed. `reason` is
+  // "Unschedulable" or "SchedulerError". `clear_nomination` also clears status.nominatedNodeName.
   void failed(const kubeapi::Pod& pod, std::string_view reason, const std::string& message,
               const std::string& scheduler_name, bool clear_nomination = false);
-  // The same for a pod that was not tried, because it would have failed with that message. Without
-  // effect if the condition has that message already, except for another event when `remind`. True
-  // when there was an event.
+  // Works like failed(), for a pod that was skipped because it would fail with this message. If the
+  // condition is unchanged, it records an event only if `remind` is set. Returns true if it
+  // recorded an event.
   bool stillUnschedulable(const kubeapi::Pod& pod, const std::string& message,
                           const std::string& scheduler_name, bool remind);
-  // False: the API server has fallen behind.
+  // Returns false if many status patches are waiting to be sent.
   [[nodiscard]] bool keepsUp() const {
     return ports_.status_writer == nullptr || ports_.status_writer->keepsUp();
   }
@@ -53,21 +53,22 @@ class StatusReporter {
   // Only clears status.nominatedNodeName.
   void clearNomination(const kubeapi::Pod& pod);
 
-  // The condition that a victim gets before it is deleted; nullopt when it has it.
+  // Returns the DisruptionTarget condition for a victim, or nullopt if the victim already has it.
   std::optional<PodStatusPatch> disruptionMark(const kubeapi::Pod& victim,
                                                const std::string& scheduler_name) const;
-  // Event Preempted on the victim. `in_memory`: says that it was not bound yet and waits again.
+  // Records the event Preempted on the victim. `in_memory` means that the victim was not bound yet
+  // and returns to the queue.
   void preempted(const PodRef& victim, std::string_view resource_version, const PodRef& preemptor,
                  const Symbol& node, const std::string& scheduler_name, bool in_memory);
-  // Event PreemptionLoop on the preemptor.
+  // Records the event PreemptionLoop on the preemptor.
   void preemptionLoop(const kubeapi::Pod& preemptor, const kubeapi::Pod& victim, const Symbol& node,
                       std::uint32_t rounds, base::Duration pause,
                       const std::string& scheduler_name);
-  // Event CapacityYielded.
+  // Records the event CapacityYielded.
   void yielded(const kubeapi::Pod& pod, const Symbol& node, const Symbol& other_scheduler);
-  // A warning about the gang of this member.
+  // Records a warning event about a gang on one of its members.
   void gangWarning(const kubeapi::Pod& member, const char* reason, const std::string& note);
-  // Event only: the pod is being deleted and is not tried.
+  // Records an event that the pod is skipped because it is being deleted.
   void skippedDeleting(const kubeapi::Pod& pod, const std::string& scheduler_name);
   // Records the event FailedScheduling, and changes no condition.
   void warn(const kubeapi::Pod& pod, const std::string& note, const std::string& scheduler_name);

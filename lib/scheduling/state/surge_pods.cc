@@ -8,7 +8,8 @@
 namespace stowage::scheduling {
 namespace {
 
-// After an undo, the ReplicaSet needs a moment to delete the surge pod.
+// If a released pod is returned to its ReplicaSet, the ReplicaSet needs a moment to delete the
+// extra (surge) pod.
 constexpr base::Duration kSurgeDeletionTime = std::chrono::minutes(1);
 
 // A released pod is controlled by its Deployment, and keeps its ReplicaSet as a second owner.

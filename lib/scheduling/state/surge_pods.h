@@ -1,6 +1,7 @@
-// SurgePods recognises the extra pod that a ReplicaSet creates for a released pod
-// (docs/guides/start-first.md). The workload has all its replicas without that pod, so the pod must
-// not preempt other workloads. Only the scheduling thread uses this class.
+// SurgePods recognises surge pods. To move a pod without downtime, the rebalancer releases it from
+// its ReplicaSet, which then creates an extra pod, the surge pod (docs/guides/start-first.md). The
+// workload has all its replicas without the surge pod, so that pod must not preempt other
+// workloads. Only the scheduling thread uses this class.
 #pragma once
 
 #include <optional>

@@ -10,9 +10,9 @@
 namespace stowage::scheduling {
 namespace {
 
-// All requirements are checked on every node: a pod with more could stall all others.
+// Every requirement is checked on every node, so a pod with more could stall scheduling.
 constexpr std::size_t kMaxAffinityRequirements = 1000;
-// Beyond what any node attaches.
+// No node can attach more volumes than this.
 constexpr std::size_t kMaxVolumes = 256;
 constexpr std::size_t kMaxPeerTerms = 128;
 
@@ -21,7 +21,7 @@ Refusal refusal(std::string_view plugin, std::string_view field) {
           std::string(field) + " is not supported by this version of stowage-scheduler"};
 }
 
-// Each volume is checked on every node, too.
+// The number of volumes is limited because each one is checked on every node.
 std::optional<Refusal> ofVolumes(const kubeapi::Pod& pod) {
   if (pod.spec.volumes.size() <= kMaxVolumes) return std::nullopt;
   return refusal("VolumeBinding", "spec.volumes with more than 256 claims and disks");
@@ -81,7 +81,7 @@ std::optional<Refusal> ofLists(const kubeapi::Pod& pod) {
 std::optional<Refusal> unsupportedFeature(const kubeapi::Pod& pod) {
   if (auto found = ofPeers(pod)) return found;
   if (auto found = ofVolumes(pod)) return found;
-  // Snapshots of older schedulers hide the names.
+  // Snapshots from older versions of the scheduler omit the names of the claims.
   if (pod.spec.has_resource_claims && pod.spec.resource_claims.empty())
     return refusal("DynamicResources", "spec.resourceClaims without names");
   if (pod.spec.resource_claims.size() > kMaxPodClaims)

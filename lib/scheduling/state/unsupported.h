@@ -1,5 +1,6 @@
-// unsupportedFeature: what a pod uses that this version cannot honour. Such a pod is refused by
-// name and never placed by ignoring it. Pure. See docs/reference/deviations.md.
+// unsupportedFeature() finds a feature of a pod that this version cannot honour. The scheduler
+// refuses such a pod with a message that names the feature, instead of ignoring the feature. The
+// function is pure. See docs/reference/deviations.md.
 #pragma once
 
 #include <optional>
@@ -11,11 +12,12 @@
 namespace stowage::scheduling {
 
 struct Refusal {
-  PluginId plugin = 0;  // upstream's plugin that would handle it
+  PluginId plugin = 0;  // This plugin of kube-scheduler would handle the feature.
   std::string message;
 };
 
-// Asked whatever the profile: a pod placed without its volumes, claims or gang would not start.
+// This check applies to every profile, because a pod placed without its volumes, claims or gang
+// would not start.
 std::optional<Refusal> unsupportedFeature(const kubeapi::Pod& pod);
 
 }  // namespace stowage::scheduling
