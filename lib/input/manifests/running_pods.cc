@@ -4,16 +4,13 @@
 
 #include <algorithm>
 
+#include "kubeapi/owners.h"
+
 namespace stowage::input {
 namespace {
 
 std::string ownerKey(std::string_view kind, std::string_view ns, std::string_view name) {
   return fmt::format("{} {}/{}", kind, ns, name);
-}
-
-const kubeapi::OwnerReference* controllingOwner(const kubeapi::ObjectMeta& meta) {
-  const auto found = std::ranges::find(meta.owners, true, &kubeapi::OwnerReference::controller);
-  return found == meta.owners.end() ? nullptr : &*found;
 }
 
 bool goesOn(const kubeapi::Pod& pod) {
@@ -25,7 +22,7 @@ std::string secondOwner(const kubeapi::Pod& pod, const kubeapi::OwnerReference& 
                         const snapshot::ClusterObjects& cluster) {
   const Symbol& ns = pod.meta.ns;
   const auto owner_of = [&](const auto& object) -> std::string {
-    const auto* owner = object == nullptr ? nullptr : controllingOwner(object->meta);
+    const auto* owner = object == nullptr ? nullptr : kubeapi::controllerOf(object->meta);
     return owner == nullptr ? "" : ownerKey(owner->kind.view(), ns.view(), owner->name.view());
   };
   if (first.kind.view() == "StatefulSet")
@@ -47,7 +44,7 @@ std::string secondOwner(const kubeapi::Pod& pod, const kubeapi::OwnerReference& 
 
 RunningPods::RunningPods(const snapshot::ClusterObjects& cluster) : cluster_(cluster) {
   for (const kubeapi::PodPtr& pod : cluster.all<kubeapi::Pod>()) {
-    const kubeapi::OwnerReference* owner = controllingOwner(pod->meta);
+    const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod->meta);
     if (owner == nullptr || !goesOn(*pod)) continue;
     by_owner_[ownerKey(owner->kind.view(), pod->meta.ns.view(), owner->name.view())].push_back(pod);
     if (const std::string second = secondOwner(*pod, *owner, cluster); !second.empty())

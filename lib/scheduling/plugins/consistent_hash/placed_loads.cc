@@ -4,6 +4,7 @@
 #include <numeric>
 #include <utility>
 
+#include "kubeapi/owners.h"
 #include "placement/selection/text_hash.h"
 #include "scheduling/plugins/consistent_hash/pod_key.h"
 
@@ -13,7 +14,7 @@ using placement::NodeIndex;
 
 HashedIdentity identityOf(const kubeapi::Pod& pod, const ConsistentHashArgs& args) {
   const std::uint64_t owner = placement::hashOfText(ownerKey(pod));
-  const kubeapi::OwnerReference* controller = podController(pod);
+  const kubeapi::OwnerReference* controller = kubeapi::controllerOf(pod.meta);
   HashedIdentity identity;
   identity.key = args.key == ConsistentHashArgs::Key::kOwner
                      ? owner

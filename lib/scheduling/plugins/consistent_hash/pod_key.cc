@@ -4,6 +4,7 @@
 #include <set>
 #include <string_view>
 
+#include "kubeapi/owners.h"
 #include "scheduling/outcomes/pod_outcomes.h"
 
 namespace stowage::scheduling {
@@ -40,15 +41,8 @@ std::string ownerText(std::string_view kind, const kubeapi::Pod& pod, std::strin
 
 }  // namespace
 
-const kubeapi::OwnerReference* podController(const kubeapi::Pod& pod) {
-  const auto& owners = pod.meta.owners;
-  const auto found = std::find_if(owners.begin(), owners.end(),
-                                  [](const auto& owner) { return owner.controller; });
-  return found == owners.end() ? nullptr : &*found;
-}
-
 std::string ownerKey(const kubeapi::Pod& pod) {
-  const kubeapi::OwnerReference* controller = podController(pod);
+  const kubeapi::OwnerReference* controller = kubeapi::controllerOf(pod.meta);
   if (controller == nullptr) {
     return ownerText("Pod", pod, workloadOf(pod).controller.view());
   }

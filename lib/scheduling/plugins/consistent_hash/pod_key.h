@@ -9,8 +9,6 @@
 
 namespace stowage::scheduling {
 
-// Returns the pod's controlling owner, or null if it has none.
-const kubeapi::OwnerReference* podController(const kubeapi::Pod& pod);
 // Returns the pod's owner, such as "StatefulSet default/db". The suffix of a Deployment's
 // ReplicaSet or a CronJob's Job is removed, so that the key stays the same across rollouts and
 // runs. A pod without a controller uses its own name, without the suffix that generateName adds.
