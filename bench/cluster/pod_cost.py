@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""Counts the instructions and context switches that one plain pod costs stowage-scheduler, on a real kube-apiserver.
+"""Counts the instructions and context switches that one pod costs stowage-scheduler, on a real kube-apiserver.
 
-bench/cluster/pod_cost.py SCHEDULER... [--keep FOLDER]
+bench/cluster/pod_cost.py SCHEDULER... [--workload NAME] [--keep FOLDER]
 
 Counts vary far less than times, so they can show a change of a few per cent. Pods arrive one at a time, after the scheduler
 has started. `make bench-cluster` builds the load program that this needs; instructions are counted by valgrind's callgrind.
+In the workload `preemption`, all pods wait at the start, as in `make bench-cluster`, and the start of the scheduler counts too.
 """
 
 import argparse
@@ -31,16 +32,17 @@ def context_switches(pid: int) -> int:
     )
 
 
-def per_pod(program: Path, counter: Callable[[int], int]) -> float:
+def per_pod(program: Path, workload: str, counter: Callable[[int], int]) -> float:
     """The growth of `counter` while the pods arrive, until their events are written."""
+    waiting, arrivals = (PODS, 0) if workload == "preemption" else (WARM_UP, PODS)
     with tempfile.TemporaryDirectory(prefix="stowage-bench.") as folder, run.Cluster(folder) as cluster:
         load = run.Load(
             cluster,
             "stowage-scheduler",
-            "plain",
+            workload,
             NODES,
-            WARM_UP,
-            PODS,
+            waiting,
+            arrivals,
             run.Settings({"RATE": str(RATE), "STALL": "300"}),
         )
         try:
@@ -48,9 +50,12 @@ def per_pod(program: Path, counter: Callable[[int], int]) -> float:
             start = cluster.prepare(program)
             load.command("start")
             pid = start()
-            load.until("drained", program.name)
+            if load.until("drained", program.name)["done"] < waiting:
+                sys.exit(f"{program} has not bound all waiting pods")
             measure.Process(pid).settled_cpu()
             before = counter(pid)
+            if not arrivals:
+                return before / waiting
             load.command("arrive")
             if load.until("arrived", program.name)["done"] < PODS:
                 sys.exit(f"{program} has not bound all pods")
@@ -60,7 +65,7 @@ def per_pod(program: Path, counter: Callable[[int], int]) -> float:
             load.end()
 
 
-def instructions_per_pod(program: Path, folder: Path) -> float:
+def instructions_per_pod(program: Path, workload: str, folder: Path) -> float:
     out, wrapper = folder / f"{program.name}.callgrind", folder / f"{program.name}.sh"
     # Handshakes are left out: the scheduler asks for the server's version on new connections, by the clock and not for pods.
     words = [
@@ -80,7 +85,7 @@ def instructions_per_pod(program: Path, folder: Path) -> float:
         parts.append(int(re.findall(r"^summary: (\d+)", Path(f"{out}.{len(parts) + 1}").read_text(), re.MULTILINE)[0]))
         return sum(parts)
 
-    return per_pod(wrapper, instructions)
+    return per_pod(wrapper, workload, instructions)
 
 
 def main() -> None:
@@ -89,16 +94,17 @@ def main() -> None:
         "schedulers", nargs="+", type=Path, metavar="SCHEDULER", help="a release build of stowage-scheduler"
     )
     parser.add_argument(
-        "--keep", type=Path, metavar="FOLDER", help="keep callgrind's profiles there; NAME.callgrind.2 has the pods"
+        "--keep", type=Path, metavar="FOLDER", help="keep callgrind's profiles there; the last numbered one has the pods"
     )
+    parser.add_argument("--workload", choices=run.WORKLOADS, default="plain", help="a workload of make bench-cluster")
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="stowage-profiles.") as temporary:
         folder = (arguments.keep or Path(temporary)).resolve()
         folder.mkdir(exist_ok=True)
         for program in map(Path.resolve, arguments.schedulers):
             print(
-                f"{program}: {instructions_per_pod(program, folder):,.0f} instructions and "
-                f"{per_pod(program, context_switches):.1f} context switches for each pod",
+                f"{program}: {instructions_per_pod(program, arguments.workload, folder):,.0f} instructions and "
+                f"{per_pod(program, arguments.workload, context_switches):.1f} context switches for each pod",
                 flush=True,
             )
 

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "scheduling/algorithm/resource_check.h"
 #include "scheduling/cache/trial.h"
 
 namespace stowage::scheduling {
@@ -15,7 +16,8 @@ using placement::FilterResult;
 using placement::Fit;
 using placement::NodeIndex;
 
-// For a hold of the same priority on a node with these reservations.
+// Returns whether `gang` may use the capacity that another gang of the same priority has reserved.
+// `on_node` lists all reservations of that node.
 bool goesBefore(const Nominator& nominator, const Gang& gang, const GangHold& other,
                 const std::vector<Reservation>& on_node) {
   using Reason = GangHold::Reason;
@@ -23,19 +25,11 @@ bool goesBefore(const Nominator& nominator, const Gang& gang, const GangHold& ot
   const GangHold* own = found == nominator.holds().end() ? nullptr : &found->second;
   if (own != nullptr && own->reason == Reason::kFirstInQueue) return false;
   if (other.reason == Reason::kFirstInQueue) return own != nullptr || gang.partial();
-  // Two gangs that hold the same room would otherwise block each other.
+  // The older reservation wins. Two gangs that reserve the same capacity would otherwise block each
+  // other.
   return own != nullptr && own->number < other.number &&
          std::ranges::any_of(
              on_node, [&](const Reservation& each) { return nominator.holdOf(each) == own; });
-}
-
-std::vector<const Reservation*> blockingReservations(const ClusterView& view,
-                                                     const Attempt& attempt, const Symbol& node) {
-  const bool in_trial = attempt.gang != nullptr && attempt.gang->gang != nullptr;
-  const Gang* gang = in_trial                         ? attempt.gang->gang
-                     : view.nominator.holds().empty() ? nullptr
-                                                      : view.cache.gangs().of(attempt.pod.meta.uid);
-  return scheduling::blockingReservations(view, attempt.pod, gang, node);
 }
 
 FilterResult checkHeldDevices(ProfileRunner& profile, const Attempt& attempt) {
@@ -49,11 +43,18 @@ FilterResult checkHeldDevices(ProfileRunner& profile, const Attempt& attempt) {
   return {};
 }
 
-// Fits, if no nominated pod concerns the pod.
+// Runs the filters with the blocking reservations on the node. If there are none, it runs no filter
+// and reports a fit.
 FilterResult checkBesideNominated(const ClusterView& view, ProfileRunner& profile,
-                                  const Attempt& attempt, NodeIndex node) {
+                                  const Attempt& attempt, NodeIndex node,
+                                  const ResourceCheck* resources = nullptr) {
   const auto before = blockingReservations(view, attempt, view.cache.nodeAt(node).name);
   if (before.empty()) return {};
+  if (resources != nullptr && resources->applies()) {
+    const NodeFilterResult now{node, profile.search().checkNow(attempt, node)};
+    if (const auto balance = resources->balanceOn(now, before))
+      return resources->resultOf(*balance);
+  }
   Trial trial(view.cache);
   bool holds_devices = false;
   for (const Reservation* reservation : before) {
@@ -91,6 +92,15 @@ std::vector<const Reservation*> blockingReservations(const ClusterView& view,
   return blocking;
 }
 
+std::vector<const Reservation*> blockingReservations(const ClusterView& view,
+                                                     const Attempt& attempt, const Symbol& node) {
+  const bool in_trial = attempt.gang != nullptr && attempt.gang->gang != nullptr;
+  const Gang* gang = in_trial                         ? attempt.gang->gang
+                     : view.nominator.holds().empty() ? nullptr
+                                                      : view.cache.gangs().of(attempt.pod.meta.uid);
+  return blockingReservations(view, attempt.pod, gang, node);
+}
+
 std::string heldRoomText(const GangHold& hold) {
   constexpr std::array kWhy = {"whose other pods are still to come", "which is below its minimum",
                                "which is the first in the queue"};
@@ -126,10 +136,12 @@ FilterResult checkWithNominated(const ClusterView& view, ProfileRunner& profile,
 std::vector<NodeFilterResult> blockedByNominations(const ClusterView& view, ProfileRunner& profile,
                                                    const Attempt& attempt) {
   std::vector<NodeFilterResult> blocked;
+  if (view.nominator.nodes().empty()) return blocked;
+  const ResourceCheck resources(view.cache, profile, attempt);
   for (const auto& [name, nominated] : view.nominator.nodes()) {
     const NodeIndex node = view.cache.state().findNode(name);
     if (node == placement::kNoNode) continue;
-    const FilterResult beside = checkBesideNominated(view, profile, attempt, node);
+    const FilterResult beside = checkBesideNominated(view, profile, attempt, node, &resources);
     if (beside.fit != Fit::kFits) blocked.push_back({node, beside});
   }
   std::sort(blocked.begin(), blocked.end(),

@@ -14,33 +14,40 @@
 
 namespace stowage::scheduling {
 
-// The reservations on the node whose capacity the pod must leave alone. `gang` may be null.
+// Returns the reservations on the node whose capacity the pod must not use. `gang` is the pod's
+// gang, or null.
 std::vector<const Reservation*> blockingReservations(const ClusterView& view,
                                                      const kubeapi::Pod& pod, const Gang* gang,
                                                      const Symbol& node);
+std::vector<const Reservation*> blockingReservations(const ClusterView& view,
+                                                     const Attempt& attempt, const Symbol& node);
 
-// Begins the sentence of a pod's condition that names the gang. kubectl stowage explain looks for
-// it.
+// This text begins the sentence in a pod's condition that names the gang for which capacity is
+// reserved. kubectl stowage explain reads it from the cluster, so it must not change.
 inline constexpr std::string_view kRoomIsHeld = "Room is held for gang ";
 std::string heldRoomText(const GangHold& hold);
-// The hold that keeps the pod from one of these nodes, which would take it. Null: there is none.
+// Returns the gang's reservation that keeps the pod from a blocked node on which it would otherwise
+// fit, or null if there is none.
 const GangHold* holdThatBlocks(const ClusterView& view, ProfileRunner& profile,
                                const Attempt& attempt, std::span<const NodeFilterResult> blocked);
 
-// The result of all filters for the node as it is now, with its nominated pods and without them.
+// Runs all filters on the node, with its nominated pods and without them. Returns the first
+// rejection.
 placement::FilterResult checkWithNominated(const ClusterView& view, ProfileRunner& profile,
                                            const Attempt& attempt, placement::NodeIndex node);
 
-// The nodes that nominations keep from this pod, by ascending slot, with the result of the filters.
+// Returns the nodes that reject the pod once their reservations count, sorted by index, each with
+// the result of the filters.
 std::vector<NodeFilterResult> blockedByNominations(const ClusterView& view, ProfileRunner& profile,
                                                    const Attempt& attempt);
 
-// Whether decide() could place the pod without a preemption. Extenders are not asked.
+// These return whether decide() could place the pod without a preemption. Extenders are not asked.
 bool fitsOnNode(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
                 placement::NodeIndex node);
 bool fitsOnAnyNode(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt);
 
-// The facts of the filters about a node that blockedByNominations() lists, with its nominated pods.
+// Returns the details that the filters report about a blocked node, with its nominated pods
+// counted.
 FilterFacts factsWithNominated(const ClusterView& view, ProfileRunner& profile,
                                const Attempt& attempt, placement::NodeIndex node);
 

@@ -52,6 +52,11 @@ class NodeSearch final : private placement::NodeRules {
                                                   std::span<const NodeFilterResult> blocked);
   // The nodes with the result kUnschedulable, where removing pods may help.
   std::vector<NodeFilterResult> resolvableNodes(const Attempt& attempt);
+  // Returns whether a required rule between pods, its own or that of a placed pod, concerns the
+  // pod.
+  bool hasInterPodFilters(const Attempt& attempt) {
+    return plugins_.inter_pod.prepareFilters(attempt, shapes_.at(attempt.shape));
+  }
   // The result of all filters for one node, without cached results: for trials, which change the
   // ClusterCache for a moment (trial.h).
   placement::FilterResult checkNow(const Attempt& attempt, placement::NodeIndex node);

@@ -6,8 +6,11 @@
 #include <array>
 #include <cstdint>
 #include <limits>
+#include <optional>
+#include <utility>
 
 #include "kubeapi/pod.h"
+#include "kubeapi/resources.h"
 #include "scheduling/cache/gangs/membership.h"
 
 namespace stowage::scheduling {
@@ -42,7 +45,19 @@ struct Reservation {
   kubeapi::PodPtr pod;
   base::Symbol node;
   GangKey gang = {};  // The gang that owns the reservation, if its kind is kGang.
+  // Every attempt needs the requests of all reservations, so requests() computes them only once.
+  mutable std::optional<std::pair<kubeapi::SchedulerFeatures, kubeapi::ResourceAmounts>>
+      cached_requests = std::nullopt;
 
+  [[nodiscard]] const kubeapi::ResourceAmounts& requests(
+      const kubeapi::SchedulerFeatures& features) const {
+    if (!cached_requests || cached_requests->first != features) {
+      cached_requests.emplace(
+          features,
+          kubeapi::podRequests(*pod, kubeapi::RequestSource::kSpecOrStatus, features).amounts);
+    }
+    return cached_requests->second;
+  }
   [[nodiscard]] const ReservationPrecedence& precedence() const {
     return kReservationPrecedence.at(static_cast<std::size_t>(kind));
   }

@@ -8,8 +8,8 @@
 
 #include "kubeapi/resources.h"
 #include "scheduling/algorithm/preemption/preemption.h"
-#include "scheduling/algorithm/preemption/resource_balance.h"
 #include "scheduling/algorithm/preemption/victim_search.h"
+#include "scheduling/algorithm/resource_balance.h"
 #include "scheduling/plugins/node_resources_fit/node_resources_fit_args.h"
 
 namespace stowage::scheduling {

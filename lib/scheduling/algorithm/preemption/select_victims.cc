@@ -25,8 +25,8 @@ struct VictimUnit {
   std::size_t violations = 0;
 };
 
-// The most important first. Within a priority, the role counts, then the number of pods, and then
-// which scheduler replaces the pod.
+// Returns the units with the most important first. Ties in priority are broken by the role in a
+// gang, then by the number of pods, and then by which scheduler replaces the pod.
 std::vector<VictimUnit> unitsOf(WhatIf& node, std::vector<PodPtr> pods) {
   sortByImportance(pods);
   std::vector<VictimUnit> units;

@@ -28,14 +28,15 @@ constexpr std::string_view kNoVictims = "No preemption victims found for incomin
 constexpr std::string_view kVictimsReturn = "node(s) had only victims of another scheduler";
 constexpr std::string_view kBindingRefused = "node(s) to which a binding was recently refused";
 
-// Null: the pod leaves alone.
+// Returns the gang whose members must all leave with this pod, or null if the pod can leave alone.
 const Gang* wholeGangOf(const ClusterCache& cache, const Attempt& attempt,
                         const kubeapi::Pod& pod) {
   const Gang* gang = attempt.awaitsRoom() ? nullptr : cache.gangs().of(pod.meta.uid);
   return gang != nullptr && gang->spec.disrupted_as_a_whole ? gang : nullptr;
 }
 
-// The pod will hardly end within the hold, like every replica of a service.
+// Returns whether the pod is unlikely to end while a gang waits for its capacity. That is true of
+// all replicas of services.
 bool isLasting(const kubeapi::Pod& pod, const AwaitedPods& awaited) {
   const base::WallTime started =
       pod.status.start_time.value_or(pod.meta.creation_time.value_or(awaited.from));
@@ -48,7 +49,7 @@ bool isLasting(const kubeapi::Pod& pod, const AwaitedPods& awaited) {
 class NodeUnderTrial final : public WhatIf {
  public:
   NodeUnderTrial(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
-                 NodeIndex node, const GangVictims& gangs, ResourceBalance* balance = nullptr)
+                 NodeIndex node, const GangVictims& gangs, ResourceBalance* balance)
       : view_(view),
         profile_(profile),
         attempt_(attempt),
@@ -121,11 +122,12 @@ class NodeUnderTrial final : public WhatIf {
   const GangVictims& gangs_;
   ResourceBalance* balance_;
   FilterResult last_;
-  std::map<const Gang*, std::vector<const CachedPod*>> members_;  // on this node
+  // It has only the members on this node.
+  std::map<const Gang*, std::vector<const CachedPod*>> members_;
   Trial trial_;
 };
 
-// Sums by resource; saturating.
+// Adds `held` to `freed`. A sum that would overflow stays at the maximum.
 void addFreed(const std::vector<placement::Amount>& held, std::vector<placement::Amount>& freed) {
   for (const placement::Amount& amount : held) {
     const auto known = std::find_if(freed.begin(), freed.end(), [&](const placement::Amount& one) {
@@ -159,17 +161,19 @@ bool VictimSearch::mayEvictAlone(const kubeapi::Pod& victim) const {
   return false;
 }
 
-// No pod evicts a member of its own gang. A gang that leaves whole must be evictable whole.
+// No pod evicts a member of its own gang. If a gang can only be disrupted as a whole, all its
+// members must be evictable.
 bool VictimSearch::mayEvict(const kubeapi::Pod& victim) const {
   const GangTable& gangs = view_.cache.gangs();
   const Gang* gang = gangs.of(victim.meta.uid);
   const Gang* own = attempt_.awaitsRoom() ? attempt_.gang->gang : gangs.of(attempt_.pod.meta.uid);
   if (gang != nullptr && own != nullptr && gang->key == own->key) return false;
   if (attempt_.awaitsRoom()) {
-    // holdForFirstAfter exists to outwait long jobs. No gang can outwait a service.
+    // This gang evicts nothing, but waits for pods to end. A gang that has not started may wait for
+    // long jobs (the setting holdForFirstAfter). Replicas of a service never end.
     const bool stays =
         own->bound > 0 ? isLasting(victim, *attempt_.gang->awaits) : isServiceReplica(victim);
-    // The copy of a lost member is in no table, and only the trial has put it there.
+    // A pod that the cache cannot find is a trial's placeholder for a gang's lost member.
     return !stays && roleOf(victim) != PodRole::kDaemon &&
            view_.cache.find(victim.meta.uid) != nullptr;
   }
@@ -183,7 +187,7 @@ bool VictimSearch::mayEvict(const kubeapi::Pod& victim) const {
   return known->second;
 }
 
-// Nodes that reject the pod, possibly because of pods of lower priority.
+// Returns the nodes that reject the pod for a reason that evictions could remove.
 std::vector<NodeFilterResult> VictimSearch::worthTrying(
     std::span<const NodeFilterResult> blocked) const {
   std::vector<NodeFilterResult> nodes = profile_.search().resolvableNodes(attempt_);
@@ -198,17 +202,17 @@ std::vector<NodeFilterResult> VictimSearch::worthTrying(
   return nodes;
 }
 
-// The result of the filters without all pods that may be evicted, if the node is plainly too small
-// even then. Spares most nodes of a crowded cluster the trial.
+// If the node is too small even without all evictable pods, returns the filters' result for that
+// case. This avoids a full search on most nodes of a crowded cluster.
 std::optional<FilterResult> VictimSearch::tooSmallAnyway(const NodeFilterResult& now) {
   const NodeInfo& node = view_.cache.nodeAt(now.node);
-  // Nominated pods count as well: only a trial can tell.
+  // Reservations also use capacity, and this shortcut does not count them.
   if (!view_.nominator.on(node.name).empty()) return std::nullopt;
   if (!node.priorities.anyBelow(ceiling_)) return std::nullopt;
   freed_.clear();
   std::int64_t leaving = 0;
   for (const CachedPod* pod : node.pods) {
-    // Passes over most pods without reading the pod itself.
+    // The cached priority excludes most pods without reading the pod object.
     if (pod->priority >= ceiling_ || !mayEvict(*pod->pod)) continue;
     ++leaving;
     addFreed(pod->requests->amounts().amounts, freed_);
@@ -220,7 +224,7 @@ std::optional<FilterResult> VictimSearch::tooSmallAnyway(const NodeFilterResult&
 
 std::vector<kubeapi::PodPtr> VictimSearch::evictable(const NodeInfo& node) const {
   std::vector<kubeapi::PodPtr> pods;
-  // All pods of most clusters have one priority. Then none is read here.
+  // In most clusters all pods have the same priority, so this check usually ends the work.
   if (!node.priorities.anyBelow(ceiling_)) return pods;
   std::set<const Gang*> listed;
   for (const CachedPod* pod : node.pods) {
@@ -238,16 +242,22 @@ Victims VictimSearch::byResources(NodeIndex node, ResourceBalance& balance) {
                        view_.cache.features());
 }
 
-Victims VictimSearch::tryNode(NodeIndex node, ReasonCounts& reasons) {
-  auto pods = evictable(view_.cache.nodeAt(node));
-  if (!pods.empty() && !attempt_.awaitsRoom()) gangs_.look(view_.cache.nodeAt(node));
-  NodeUnderTrial trial(view_, profile_, attempt_, node, gangs_);
+Victims VictimSearch::tryNode(const NodeFilterResult& now, const ResourceCheck& resources,
+                              ReasonCounts& reasons) {
+  const NodeInfo& node = view_.cache.nodeAt(now.node);
+  auto pods = evictable(node);
+  if (!pods.empty() && !attempt_.awaitsRoom()) gangs_.look(node);
+  std::optional<ResourceBalance> balance =
+      pods.empty() ? std::nullopt
+                   : resources.balanceOn(now, blockingReservations(view_, attempt_, node.name));
+  NodeUnderTrial trial(view_, profile_, attempt_, now.node, gangs_, balance ? &*balance : nullptr);
   Victims victims =
       selectVictims(trial, std::move(pods), view_.preemption->budgets(), view_.cache.features());
   if (victims.outcome == Victims::Outcome::kNoneAllowed) {
     ++reasons[std::string(paused_for_.empty() ? kNoVictims : kVictimsReturn)];
   } else if (victims.outcome == Victims::Outcome::kDoesNotFit) {
-    profile_.diagnosis().addReasons(attempt_, node, trial.last(), reasons);
+    profile_.diagnosis().addReasons(attempt_, now.node,
+                                    balance ? resources.resultOf(*balance) : trial.last(), reasons);
   } else if (attempt_.gang != nullptr && attempt_.gang->awaits) {
     const AwaitedPods awaited = *attempt_.gang->awaits;
     victims.violations = static_cast<std::size_t>(std::ranges::count_if(
@@ -258,8 +268,8 @@ Victims VictimSearch::tryNode(NodeIndex node, ReasonCounts& reasons) {
   return victims;
 }
 
-// An eviction is of no use where a policy refuses the binding. The members of a gang may swap
-// nodes.
+// Returns the nodes to which an admission policy has refused to bind the pod, because evictions
+// there would be useless. The members of a gang may swap nodes, so all their refusals count.
 std::set<Symbol> VictimSearch::refusedNodes() const {
   std::set<Symbol> nodes;
   if (view_.outcomes.workloads() == 0) return nodes;
@@ -291,6 +301,7 @@ VictimSearch::Result VictimSearch::dryRun(std::span<const NodeFilterResult> node
   std::vector<Candidate> overdrawing;
   bool any_harmless = false;
   const std::set<Symbol> refused = refusedNodes();
+  const ResourceCheck resources(view_.cache, profile_, attempt_);
   // Nodes that lack the same resources share one text.
   std::map<std::uint64_t, std::pair<NodeFilterResult, std::size_t>> too_small;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
@@ -305,7 +316,7 @@ VictimSearch::Result VictimSearch::dryRun(std::span<const NodeFilterResult> node
     }
     paused_for_ = {};
     const auto unchanged = tooSmallAnyway(now);
-    Victims victims = unchanged ? Victims() : tryNode(node, result.reasons);
+    Victims victims = unchanged ? Victims() : tryNode(now, resources, result.reasons);
     if (!paused_for_.empty())
       result.withheld = std::string(kPreemptionPausedFor) + paused_for_.str() + ".";
     if (unchanged) {

@@ -1,6 +1,7 @@
-// VictimSearch: the dry run of a preemption. Finds nodes on which a pod would fit if pods of lower
-// priority left, and which pods these are. It tries on the real cache and leaves the cache as it
-// was. Lives for one search; refers to everything that it is given.
+// VictimSearch: the dry run of a preemption. It finds the nodes on which a pod would fit if pods of
+// lower priority left, and which pods these are. If only resources decide, it uses arithmetic
+// (resource_check.h). Otherwise it changes the real cache, and undoes the changes. An instance
+// serves one search, and its arguments must outlive it.
 // Source of the semantics: kube-scheduler framework/preemption/preemption.go, v1.36.3.
 #pragma once
 
@@ -13,7 +14,7 @@
 #include "scheduling/algorithm/cluster_view.h"
 #include "scheduling/algorithm/preemption/choose_candidate.h"
 #include "scheduling/algorithm/preemption/gang_victims.h"
-#include "scheduling/algorithm/preemption/resource_balance.h"
+#include "scheduling/algorithm/resource_check.h"
 #include "scheduling/framework/fit_error.h"
 #include "scheduling/framework/profile_runner.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
@@ -22,7 +23,7 @@ namespace stowage::scheduling {
 
 class VictimSearch {
  public:
-  // The view has a PreemptionState.
+  // The view must have a PreemptionState.
   VictimSearch(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt)
       : view_(view),
         profile_(profile),
@@ -34,15 +35,16 @@ class VictimSearch {
                attempt.gang != nullptr) {}
 
   struct Result {
-    std::vector<Candidate> candidates;  // nodes where no budget is overdrawn come first
-    ReasonCounts reasons;               // of the nodes that were tried in vain
-    std::size_t tried = 0;              // the number of those nodes
-    std::string withheld;               // Unschedulable::withheld
+    // Nodes on which no disruption budget is violated come first.
+    std::vector<Candidate> candidates;
+    ReasonCounts reasons;   // Why preemption does not help on the other nodes that were tried.
+    std::size_t tried = 0;  // The number of those other nodes.
+    std::string withheld;   // Says why pods of lower priority were spared, if any were.
     // Nodes that only extenders reject. An extender may know which pods to evict there.
     std::vector<placement::NodeIndex> without_victims = {};
   };
-  // `blocked`: the nodes that nominations and extenders keep from the pod.
-  // Ends with as many candidates as the profile asks for. Begins at a random node.
+  // `blocked` lists the nodes that reservations or extenders deny to the pod. onEnoughNodes()
+  // begins at a random node, and stops when it has as many candidates as the profile asks for.
   Result onEnoughNodes(std::span<const NodeFilterResult> blocked);
   Result onEveryNode(std::span<const NodeFilterResult> blocked);
   // Finds the victims on one node without running any filter. If the pod does not fit even without
@@ -63,18 +65,20 @@ class VictimSearch {
   [[nodiscard]] std::set<Symbol> refusedNodes() const;
   Result dryRun(std::span<const NodeFilterResult> nodes, Extent extent);
   std::optional<placement::FilterResult> tooSmallAnyway(const NodeFilterResult& now);
-  Victims tryNode(placement::NodeIndex node, ReasonCounts& reasons);
+  Victims tryNode(const NodeFilterResult& now, const ResourceCheck& resources,
+                  ReasonCounts& reasons);
 
   const ClusterView& view_;
   ProfileRunner& profile_;
   const Attempt& attempt_;
-  const DefaultPreemptionArgs& settings_;  // found once: every possible victim needs them
+  const DefaultPreemptionArgs& settings_;
   const base::SteadyTime now_;
-  const std::int32_t ceiling_;  // victims have a lower priority
+  const std::int32_t ceiling_;  // All victims have a priority below this one.
   GangVictims gangs_;
-  std::vector<placement::Amount> freed_;  // scratch
+  std::vector<placement::Amount> freed_;  // This buffer is reused for each node.
   mutable std::unordered_map<const Gang*, bool> evictable_gangs_;
-  mutable Symbol paused_for_;  // the scheduler of a pod on the present node that a loop has barred
+  // If a pod of the current node is spared because of a preemption loop, this is its scheduler.
+  mutable Symbol paused_for_;
 };
 
 }  // namespace stowage::scheduling

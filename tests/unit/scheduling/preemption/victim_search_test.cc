@@ -2,6 +2,7 @@
 // same or a higher priority, and names nobody in vain.
 #include "scheduling/algorithm/preemption/victim_search.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <map>
@@ -44,6 +45,26 @@ class Bench {
     profile_.shapes().release(shape);
     if (result.candidates.empty()) return std::nullopt;
     return std::move(result.candidates[scheduling::chooseCandidate(result.candidates)]);
+  }
+
+  // Returns the blocked nodes, all candidates and all reasons as text.
+  std::string describeSearch(const PodPtr& pod) {
+    const Attempt attempt{*pod, profile_.acquireShape(*pod)};
+    base::Rng rng(1);
+    const scheduling::ClusterView view{cache,       nominator, outcomes_, extenders_,
+                                       &preemption, rng,       clock_};
+    const auto blocked = scheduling::blockedByNominations(view, profile_, attempt);
+    const auto result = VictimSearch(view, profile_, attempt).onEnoughNodes(blocked);
+    profile_.shapes().release(attempt.shape);
+    std::string text = scheduling::fitErrorMessage(result.tried, result.reasons);
+    for (const auto& [node, why] : blocked)
+      text += fmt::format("\nblocked {}: {} {} {}", node, why.rule, why.reasons,
+                          static_cast<int>(why.fit));
+    for (const auto& [node, victims] : result.candidates) {
+      text += fmt::format("\ncandidate {} with {} violations:", node, victims.violations);
+      for (const PodPtr& victim : victims.pods) text += " " + victim->meta.name.str();
+    }
+    return text;
   }
 
   // Everything that decisions can see, as text.
@@ -168,6 +189,53 @@ TEST(VictimSearchProperty, FindsACandidateExactlyWhenEvictingAllWouldHelp) {
     EXPECT_EQ(bench.search(pod, 1).has_value(), helps) << round;
   }
   EXPECT_GT(possible, 30);
+}
+
+PodBuilder randomPodWithRareFields(base::Rng& rng, const std::string& name) {
+  PodBuilder pod = randomPod(rng, name);
+  if (rng.below(4) == 0) pod.request("example.com/gpu", "1");
+  if (rng.below(30) == 0) pod.antiAffinity("app=a0", "zone");
+  if (rng.below(60) == 0) pod.memory("7Ei");
+  return pod;
+}
+
+void addRandomNode(Bench& bench, base::Rng& rng, const std::string& name) {
+  auto node = makeNode(name);
+  node.cpu("2").memory("8Gi").pods("6").label("zone", std::to_string(rng.below(3)));
+  if (rng.below(3) > 0) node.allocatable("example.com/gpu", "2");
+  if (rng.below(10) == 0) node.taint("t", "v");
+  bench.cache.setNode(node);
+  for (std::uint64_t i = rng.below(9); i > 0; --i)
+    bench.cache.setPlaced(randomPodWithRareFields(rng, fmt::format("{}-{}", name, i)).node(name));
+  for (std::uint64_t i = rng.below(3); i > 0; --i)
+    bench.nominator.observe(
+        randomPodWithRareFields(rng, fmt::format("{}-nominee-{}", name, i)).nominated(name));
+}
+
+// A host port that no other pod uses changes no result, but it forces the search to use trials.
+TEST(VictimSearchProperty, ArithmeticFindsWhatTrialsOnTheCacheFind) {
+  base::Rng rng(13);
+  int found_by_arithmetic = 0;
+  for (int round = 0; round < 2000; ++round) {
+    Bench bench;
+    for (const char* name : {"a", "b", "c"}) addRandomNode(bench, rng, name);
+    kubeapi::PodDisruptionBudget budget;
+    budget.meta.ns = "default";
+    budget.meta.name = "b";
+    budget.selector = selector("app=a1");
+    budget.disruptions_allowed = static_cast<std::int32_t>(rng.below(2));
+    bench.preemption.budgets().set(std::make_shared<const kubeapi::PodDisruptionBudget>(budget));
+    PodBuilder pod = randomPodWithRareFields(rng, "p").priority(100);
+
+    const std::uint64_t version = bench.cache.state().version();
+    const std::string found = bench.describeSearch(pod);
+    const bool cache_is_untouched = bench.cache.state().version() == version;
+    ASSERT_EQ(found, bench.describeSearch(pod.hostPort(9999))) << "round " << round;
+    if (!cache_is_untouched || found.find("candidate") == std::string::npos) continue;
+    ++found_by_arithmetic;
+    ASSERT_NE(bench.cache.state().version(), version) << "the second search used no trial";
+  }
+  EXPECT_GT(found_by_arithmetic, 300);
 }
 
 TEST(VictimSearch, MakesRoomBesidePromisedPods) {

@@ -1,4 +1,4 @@
-// ResourceBalance: how much of each resource that a preemptor needs would be left on one node. If
+// ResourceBalance: how much of each resource that a pod needs would be left on one node. If
 // only resources decide, the search for victims uses these sums, and does not change the cache.
 // Value type. It is valid until the node's pods change.
 #pragma once
@@ -16,6 +16,8 @@ namespace stowage::scheduling {
 
 class ResourceBalance {
  public:
+  ResourceBalance() { entries_.reserve(placement::kFirstScalar); }
+
   // Starts to count a resource. All other resources are ignored.
   void track(placement::ResourceId resource, std::int64_t left) {
     entries_.push_back({resource, left});
