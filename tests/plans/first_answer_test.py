@@ -133,7 +133,7 @@ class Actions(PluginTest):
         dns = workload("dns", SIX[1:], priority=2_000_000_000, volumes=[{"name": "tmp", "emptyDir": {}}])
         self.save(nodes(labels={objects.NODE_POOL: "default"}) + dns)
         self.assertIn("by removing 1 of 6 worker nodes.", self.text())
-        dns = json.loads(json.dumps(dns).replace("shop", "kube-system"))
+        dns = json.loads(json.dumps(dns).replace("shop", "kube-system")) + workload("web", SIX)
         self.save(nodes(labels={objects.NODE_POOL: "default"}) + dns)
         self.assertRegex(self.text(), "removing 4 of 6 worker nodes\\..* temporary files of 1 workload")
 
