@@ -21,10 +21,11 @@ constexpr const char* kGangUnschedulable = "pod group is unschedulable, ";
 constexpr base::Duration kRemindAfter = std::chrono::minutes(30);
 // The time that the disruption controller gets to count an eviction in the status of a budget.
 constexpr base::Duration kBudgetLag = std::chrono::seconds(5);
-// Without a backoff, each deleted pod can cost a patch for every waiting member.
+// A partly bound gang skips its backoff only up to this many pending members. Without a backoff,
+// each deleted pod can cost a patch for every one of them.
 constexpr std::size_t kMaxWithoutBackoff = 16;
 
-// Jobs are watched from the first gang on, so a Job can arrive after its pods.
+// The watch of Jobs starts only when the first gang appears, so a Job can arrive after its pods.
 constexpr base::Duration kWaitForJob = std::chrono::seconds(2);
 
 // The size of the Job decides which topology domain the gang gets.
@@ -76,8 +77,7 @@ bool GangCycle::schedule(QueuedPod& popped, const Gang& gang) {
     return true;
   }
   const bool busy =
-      (state.barrier != nullptr && state.barrier->state == GangBarrier::State::kClosed) ||
-      idle_.isBeingEvicted(gang.key);
+      (state.barrier != nullptr && state.barrier->isClosed()) || idle_.isBeingEvicted(gang.key);
   const Members members = busy ? Members() : waitingMembers(gang);
   if (busy || std::ranges::any_of(members, &QueuedPod::held)) {
     context_.queue.delay(popped, now + context_.options.pod_initial_backoff);
@@ -94,7 +94,7 @@ bool GangCycle::schedule(QueuedPod& popped, const Gang& gang) {
   try {
     attempt(gang, members);
   } catch (...) {
-    // The caller isolates the popped pod alone.
+    // The caller cleans up only the popped pod, so the other members must be requeued here.
     for (QueuedPod* member : members) {
       binding_.abandon(member->pod->meta.uid);
       if (member->place == Place::kInFlight &&
@@ -106,7 +106,8 @@ bool GangCycle::schedule(QueuedPod& popped, const Gang& gang) {
   return true;
 }
 
-// The member whose object comes last brings the others.
+// Returns until when to wait if a member lacks an object, such as a ResourceClaim. When the last
+// object arrives, its member is requeued, and that attempt includes the others.
 std::optional<base::SteadyTime> GangCycle::waitForObjects(const Members& members) {
   for (QueuedPod* member : members | std::views::reverse) {
     if (const auto until = runPreEnqueue(context_, *member)) return until;
@@ -115,7 +116,7 @@ std::optional<base::SteadyTime> GangCycle::waitForObjects(const Members& members
   return std::nullopt;
 }
 
-// In the order of the queue.
+// Returns the members without a node or a scheduling gate, in the order in which they were queued.
 GangCycle::Members GangCycle::waitingMembers(const Gang& gang) const {
   Members members;
   for (const auto& [uid, pod] : gang.members) {
@@ -211,7 +212,7 @@ void GangCycle::attempt(const Gang& gang, const Members& members) {
       for (const kubeapi::PodPtr& pod : decision.trial.freeing) binding_.postFilter(*pod, true);
       reject(gang, members, {AttemptResult::kUnschedulable, decision.message, plugins});
       warnOfStarvation(gang, *members.front()->pod);
-      // Room may have come in a domain that was tried before.
+      // The cluster changed during the search, so a domain that was rejected may have capacity now.
       if (stale) context_.queue.requeue(*members.front(), "EventDuringDecision");
       return;
     case GangOutcome::kOutOfSteps:
@@ -276,7 +277,8 @@ void GangCycle::preempt(const Gang& gang, const Members& members, const GangDeci
                        });
 }
 
-// The cluster may have changed while the nominations were written.
+// Returns whether the evictions are still necessary and sufficient. The cluster may have changed
+// while the nominations were written.
 bool GangCycle::evictionsHelp(const GangKey& key, const Symbol& domain,
                               const std::vector<kubeapi::PodPtr>& victims) const {
   const Gang* gang = context_.cache.gangs().find(key);
@@ -285,11 +287,12 @@ bool GangCycle::evictionsHelp(const GangKey& key, const Symbol& domain,
   if (members.empty() || refusalOf(*gang, members)) return false;
   ClusterView view = cluster_;
   view.preemption = nullptr;
-  // The rest of minResources may need victims that later pods evict.
+  // Ignore minResources, because pods that are created later may preempt for the rest of it.
   Gang members_only = *gang;
   members_only.spec.min_resources.clear();
   const auto fits = [&](std::optional<Symbol> only_domain) {
-    // In one domain, the members' nominations spare the search.
+    // A check of one domain needs no work limit, because the members try their nominated nodes
+    // first.
     const StepBudget::Attempt limit(context_.cache.steps(),
                                     !only_domain && !context_.options.simulated);
     GangProgress progress{{}, {}, std::move(only_domain)};
@@ -307,7 +310,8 @@ bool GangCycle::evictionsHelp(const GangKey& key, const Symbol& domain,
   return fits(domain);
 }
 
-// False: these victims and the recent ones of all gangs would overdraw a budget.
+// Records the victims. Returns false instead if they would violate a PodDisruptionBudget together
+// with the recent victims of all gangs.
 bool GangCycle::spendBudgets(const std::vector<kubeapi::PodPtr>& victims) {
   const base::SteadyTime now = context_.clock.now();
   std::erase_if(recent_victims_, [&](const auto& each) { return now - each.second >= kBudgetLag; });
@@ -331,11 +335,12 @@ void GangCycle::reject(const Gang& gang, const Members& members, const Rejection
   const bool error = rejection.result == AttemptResult::kError;
   status_.failed(gang, error ? "SchedulerError" : "Unschedulable", rejection.message);
   const std::string message = (error ? "" : kGangUnschedulable) + rejection.message;
-  // Before any member waits: the end of a nomination requeues waiting pods.
+  // Do this before marking any member as unschedulable, because ending a nomination would requeue
+  // it.
   for (QueuedPod* member : members) tell(*member, rejection.result, message);
   State& state = states_[gang.key];
   state.waits = true;
-  // During a backoff, other pods would take the room that a partly bound gang needs.
+  // During a backoff, other pods would take the capacity that a partly bound gang needs.
   const bool urgent = !error && gang.partial() && members.size() <= kMaxWithoutBackoff;
   for (QueuedPod* member : members) {
     attemptEnded(context_, refOf(*member->pod), recordOf(*member), rejection.result, message);
