@@ -113,7 +113,8 @@ std::string whyHeadroomIsLost(const MoveRules& rules, const Plan& plan, const Pl
       if (!hasEnded(move.phase)) counted.moves.push_back({move.pod, step.node, move.to, {}});
     }
   }
-  // As for an evicted pod, only the replacement of a released one counts.
+  // A pod that was released from its ReplicaSet will soon be evicted, so only its replacement
+  // counts.
   snapshot::Snapshot snapshot = withProfiles(rules);
   snapshot.objects.removeWhere<kubeapi::Pod>(
       [](const kubeapi::Pod& pod) { return snapshot::releaseOf(pod).has_value(); });

@@ -96,8 +96,8 @@ bool waitsFor(PlanDraft& draft, const Member& member) {
   if (member.available() && !member.settled() && (member.wanted || restarts))
     return waitsForChange(draft, member);
   if (member.wanted ? member.available() : !isTerminating(member)) return false;
-  // A surplus pod that is stuck terminating does not block other removals. The floor still counts
-  // it as a voter.
+  // A surplus pod that is stuck terminating does not block other removals. It still counts as a
+  // voter when the minimum of available voters is computed.
   if (!member.wanted && hangsTerminating(member) &&
       draft.any([](const Member& other) { return !other.wanted && hasUndeletedPod(other); }))
     return false;
