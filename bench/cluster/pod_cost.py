@@ -43,7 +43,7 @@ def per_pod(program: Path, workload: str, counter: Callable[[int], int]) -> floa
             NODES,
             waiting,
             arrivals,
-            run.Settings({"RATE": str(RATE), "STALL": "300"}),
+            run.Settings({"RATE": str(RATE), "STALL": "1200"}),
         )
         try:
             load.until("ready", program.name)
