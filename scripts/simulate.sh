@@ -57,7 +57,7 @@ find_clone() {
 
 # add_file FLAG PATH passes the flag on, and sends the file or folder with it.
 add_file() {
-  local path=$2 copy
+  local path=$2 copy broken
   files=$((files + 1))
   copy=$work/in/files/$files
   case $path in
@@ -70,6 +70,8 @@ add_file() {
         path=/stowage/in/files/$files
       else
         if [[ $path == /* ]]; then ln -s "$path" "$copy"; else ln -s "$PWD/$path" "$copy"; fi
+        broken=$(if [[ -d $copy ]]; then cd "$copy" && find -L . -type l; fi)
+        [[ -z $broken ]] || die "$1: $path has a broken link. Remove or repair: $broken"
         printf %s "$path" >"$copy.path"
       fi
       ;;
@@ -123,7 +125,7 @@ parse_flags() {
     word=$1 flag=${1%%=*}
     shift
     if [[ -n $(role_of "$word") ]]; then
-      (($#)) || die "$word needs a value"
+      [[ $# -gt 0 && $1 != --* ]] || die "$word needs a value"
       take_option "$word" "$1"
       shift
     elif [[ -n $(role_of "$flag") ]]; then
@@ -182,7 +184,8 @@ build_image() {
   [[ -z $old || $old == "$(image_id latest)" ]] || "$engine" rmi "$old" >/dev/null 2>&1 || true
 }
 
-own_kubectl() { kubectl "${kubectl_flags[@]}" "$@"; }
+# Both outputs go through pipes, because the kubectl of a snap may not write to files in /tmp.
+own_kubectl() { { kubectl "${kubectl_flags[@]}" "$@" 2>&1 >&3 | cat >&2; } 3>&1 | cat; }
 # save NAME ARGUMENT... saves the output of `kubectl get`, and leaves its messages in kubectl.log.
 save() {
   local name=$1
@@ -221,7 +224,7 @@ read_cluster() {
   mkdir "$work/in/cluster"
   # The messages of the first request stay visible, because a credential plugin may ask the user to log in.
   own_kubectl get "$REQUIRED" -A -o json >"$work/in/cluster/required.json" ||
-    die "kubectl must be able to list ${REQUIRED//,/, } in the whole cluster. $sample"
+    die "kubectl could not read the cluster, for the reason above. It has to list ${REQUIRED//,/, } in the whole cluster. $sample"
   # This tells the plugin that the budgets were read, even if the cluster has none.
   echo '{"apiVersion": "policy/v1", "kind": "PodDisruptionBudgetList", "items": []}' >"$work/in/cluster/budgets.json"
   save_optional_resources
@@ -233,6 +236,7 @@ read_cluster() {
     echo "note: kubectl cannot read the ConfigMap kube-system/cluster-autoscaler-status." \
       "If you use Cluster Autoscaler, the answer ignores the minimum sizes of its node groups." >>"$work/notes"
   fi
+  [[ -s $work/in/cluster/autoscaler.json ]] || rm "$work/in/cluster/autoscaler.json"
   if ! save usage pods.metrics.k8s.io -A; then
     rm "$work/in/cluster/usage.json"
     echo "note: the answer counts only requests. Usage needs metrics-server, and permission to list pods.metrics.k8s.io." >>"$work/notes"

@@ -114,11 +114,14 @@ class Files(Laptop):
         self.assertRegex(self.execute(*self.QUICK, status=2).stderr, "(?s)docker info has failed.*colima start")
 
     def test_reports_mistakes_before_it_builds(self) -> None:
+        (self.work / "latest").symlink_to("missing")
         for flags, message in {
             "": "no current context",
             "--prices missing.csv": "cannot read missing.csv",
             "--html missing/report.html": "cannot write missing/report.html",
             "--context": "needs a value",
+            "--html --consolidate": "needs a value",
+            "--from .": "broken link. Remove or repair: ./latest",
             "explain web": "only the flags of simulate",
         }.items():
             self.assertIn(message, self.execute(SCRIPT, *flags.split(), status=2).stderr)
@@ -189,6 +192,11 @@ class Cluster(Laptop):
         plan = self.execute(SCRIPT, "--consolidate", *flags).stdout
         self.assertRegex(plan, f"kubectl drain .* --context={self.context}")
         self.assertNotIn("a-secret", (self.root / "calls").read_text())
+
+    def test_works_with_a_kubectl_that_cannot_write_to_files_and_without_an_autoscaler(self) -> None:
+        self.install("kubectl", f"if [ -f /dev/stdout ] || [ -f /dev/stderr ]; then exit 1; fi\nexec {self.kubectl}")
+        done = self.execute(SCRIPT, "--details")
+        self.assertNotIn("autoscaler.json", done.stdout + done.stderr)
 
     def test_gives_no_answer_without_the_budgets(self) -> None:
         self.allow("ann", "nodes,pods,namespaces")
