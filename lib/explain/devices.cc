@@ -24,6 +24,11 @@ std::string requestText(const scheduling::DeviceFact& request) {
                                     {counts.selector_errors, "with a selector error"}}) {
     if (count > 0) text += fmt::format(", {} {}", count, what);
   }
+  if (const auto usable = counts.tainted + counts.in_use + counts.free; counts.matching > usable) {
+    text += fmt::format(
+        ", {} that need a kubelet with DRAOptionalNodeOperations, or a feature that Stowage lacks",
+        counts.matching - usable);
+  }
   return text;
 }
 

@@ -1,4 +1,6 @@
 // What explain says about pods with ResourceClaims.
+#include "explain/devices.h"
+
 #include "explain/explanation_json.h"
 #include "explain/pending_pods.h"
 #include "unit/explain/explain_harness.h"
@@ -59,6 +61,13 @@ TEST_F(ExplainDevicesTest, SaysThatTheSchedulerAllocatesNoDevices) {
             Outcome::kNoScheduler);
   EXPECT_THAT(told("extended", Cluster::kExtended, "1 Insufficient a.io/gpu").notes,
               Contains(HasSubstr("scheduler.resourceClaims.enabled")));
+}
+
+TEST(DeviceDetail, SaysWhyAnUnusedDeviceIsNotFree) {
+  scheduling::FilterFacts facts;
+  facts.devices.emplace_back().counts.matching = 1;
+  EXPECT_THAT(deviceDetail(facts),
+              HasSubstr("1 that need a kubelet with DRAOptionalNodeOperations"));
 }
 
 TEST_F(ExplainDevicesTest, NodesWithoutAMatchingDeviceComeLast) {
