@@ -94,7 +94,10 @@ def main() -> None:
         "schedulers", nargs="+", type=Path, metavar="SCHEDULER", help="a release build of stowage-scheduler"
     )
     parser.add_argument(
-        "--keep", type=Path, metavar="FOLDER", help="keep callgrind's profiles there; the last numbered one has the pods"
+        "--keep",
+        type=Path,
+        metavar="FOLDER",
+        help="keep callgrind's profiles there; the last numbered one has the pods",
     )
     parser.add_argument("--workload", choices=run.WORKLOADS, default="plain", help="a workload of make bench-cluster")
     arguments = parser.parse_args()
