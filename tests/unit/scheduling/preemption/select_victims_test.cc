@@ -305,7 +305,9 @@ TEST(DisruptionBudgetsTest, Since137AnExhaustedBudgetSparesThoseAfterIt) {
   const PodPtr both = makePod("p").label("app", "foo").label("tier", "front");
   const PodPtr one = makePod("q").label("app", "foo");
   for (const bool stops : {false, true}) {
-    scheduling::BudgetLedger ledger(budgets, stops);
+    kubeapi::SchedulerFeatures features;
+    features.stops_at_exhausted_disruption_budget = stops;
+    scheduling::BudgetLedger ledger(budgets, features);
     EXPECT_TRUE(ledger.overdraws(*both));
     EXPECT_EQ(ledger.overdraws(*one), !stops);
   }
