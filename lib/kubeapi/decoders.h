@@ -72,7 +72,9 @@ void readNodeSelectorTerm(JsonReading& reading, JsonElement element, NodeSelecto
 void readTaint(JsonReading& reading, JsonElement element, Taint& out);
 void readToleration(JsonReading& reading, JsonElement element, Toleration& out);
 void readPodSpec(JsonReading& reading, JsonElement element, PodSpec& out);
-std::uint32_t readOtherRequiredFeatures(JsonElement spec);
+// These return the features that one field requires of the node (declared_features.h).
+std::uint32_t featuresOfPodField(std::string_view key, JsonElement value);
+std::uint32_t featuresOfContainerField(std::string_view key, JsonElement value);
 void readPodStatus(JsonReading& reading, JsonElement element, PodStatus& out);
 void readAffinity(JsonReading& reading, JsonElement element, Affinity& out);
 void readTopologySpread(JsonReading& reading, JsonElement element, TopologySpreadConstraint& out);

@@ -88,7 +88,8 @@ std::int32_t readStartupSeconds(JsonReading& reading, JsonElement probe) {
   return static_cast<std::int32_t>(std::clamp<std::int64_t>(delay + probing, 0, INT32_MAX));
 }
 
-void readContainer(JsonReading& reading, JsonElement element, Container& out) {
+void readContainer(JsonReading& reading, JsonElement element, Container& out,
+                   std::uint32_t& required_features) {
   readObject(reading, element, [&](std::string_view key, JsonElement value) {
     if (key == "name") {
       readValue(reading, value, out.name);
@@ -109,13 +110,16 @@ void readContainer(JsonReading& reading, JsonElement element, Container& out) {
       out.has_runner_hooks = setsRunnerHooks(value);
     } else if (key == "volumeMounts") {
       out.has_bind_mount_options = hasBindMountOptions(reading, value);
+    } else {
+      required_features |= featuresOfContainerField(key, value);
     }
   });
 }
 
-void readContainers(JsonReading& reading, JsonElement element, std::vector<Container>& out) {
+void readContainers(JsonReading& reading, JsonElement element, std::vector<Container>& out,
+                    std::uint32_t& required_features) {
   readList(reading, element, out, [&](JsonElement item, Container& container) {
-    readContainer(reading, item, container);
+    readContainer(reading, item, container, required_features);
   });
 }
 
@@ -163,15 +167,17 @@ bool readPlacementField(JsonReading& reading, std::string_view key, JsonElement 
 // What the pod needs from a node; true when `key` was one of them.
 bool readNeedsField(JsonReading& reading, std::string_view key, JsonElement value, PodSpec& out) {
   if (key == "containers") {
-    readContainers(reading, value, out.containers);
+    readContainers(reading, value, out.containers, out.other_required_features);
   } else if (key == "initContainers") {
-    readContainers(reading, value, out.init_containers);
+    readContainers(reading, value, out.init_containers, out.other_required_features);
   } else if (key == "volumes") {
     readVolumes(reading, value, out);
+    out.other_required_features |= featuresOfPodField(key, value);
   } else if (key == "overhead") {
     readResources(reading, value, out.overhead);
   } else if (key == "resources") {
     readPodLevelResources(reading, value, out);
+    out.other_required_features |= featuresOfPodField(key, value);
   } else if (key == "resourceClaims") {
     readPodClaims(reading, value, out.resource_claims);
     out.has_resource_claims = isNonEmptyArray(reading, value);
@@ -203,11 +209,11 @@ void readPodSpec(JsonReading& reading, JsonElement element, PodSpec& out) {
       bool shared = true;
       readValue(reading, value, shared);
       out.own_users = !shared;
-    } else if (!readPlacementField(reading, key, value, out)) {
-      readNeedsField(reading, key, value, out);
+    } else if (!readPlacementField(reading, key, value, out) &&
+               !readNeedsField(reading, key, value, out)) {
+      out.other_required_features |= featuresOfPodField(key, value);
     }
   });
-  out.other_required_features = readOtherRequiredFeatures(element);
 }
 
 }  // namespace stowage::kubeapi

@@ -26,15 +26,15 @@ FeatureSet featuresOfEach(const OptionalField& list, FeatureSet (*features_of)(J
   return features;
 }
 
-FeatureSet featuresOfSecurityContext(JsonElement owner) {
-  const OptionalField context = owner["securityContext"];
+FeatureSet featuresOfSecurityContext(JsonElement context) {
   return (textOfField(context["seccompProfile"]["type"]) == "OCI" ? kSecurityProfileOci : 0) |
          (isFieldSet(context["cgroupOptions"]["mountMode"]) ? kCgroupOptions : 0);
 }
 
-FeatureSet featuresOfContainer(JsonElement container) {
-  return featuresOfSecurityContext(container) |
-         (isFieldSet(container["hostCgroupNamespace"]) ? kCgroupNamespacesSupport : 0);
+FeatureSet featuresOfEphemeralContainer(JsonElement container) {
+  JsonElement context;
+  if (container["securityContext"].get(context) != simdjson::SUCCESS) return 0;
+  return featuresOfSecurityContext(context);
 }
 
 FeatureSet featuresOfVolume(JsonElement volume) {
@@ -53,15 +53,22 @@ FeatureSet featureOfName(JsonElement name) {
 
 }  // namespace
 
-std::uint32_t readOtherRequiredFeatures(JsonElement spec) {
-  return featuresOfSecurityContext(spec) | featuresOfEach(spec["containers"], featuresOfContainer) |
-         featuresOfEach(spec["initContainers"], featuresOfContainer) |
-         featuresOfEach(spec["ephemeralContainers"], featuresOfSecurityContext) |
-         featuresOfEach(spec["volumes"], featuresOfVolume) |
-         (textOfField(spec["podNetwork"]) == "Isolated" ? kNetworkIsolatedPods : 0) |
-         (isFieldSet(spec["resources"]["limits"]["pids"]) ? kPerPodPidLimit : 0) |
-         // A snapshot has the names instead of these fields.
-         featuresOfEach(spec["stowage.dev/requiredFeatures"], featureOfName);
+std::uint32_t featuresOfContainerField(std::string_view key, JsonElement value) {
+  if (key == "securityContext") return featuresOfSecurityContext(value);
+  return key == "hostCgroupNamespace" && !value.is_null() ? kCgroupNamespacesSupport : 0;
+}
+
+std::uint32_t featuresOfPodField(std::string_view key, JsonElement value) {
+  if (key == "securityContext") return featuresOfSecurityContext(value);
+  if (key == "ephemeralContainers")
+    return featuresOfEach(JsonElement(value), featuresOfEphemeralContainer);
+  if (key == "volumes") return featuresOfEach(JsonElement(value), featuresOfVolume);
+  if (key == "podNetwork")
+    return textOfField(JsonElement(value)) == "Isolated" ? kNetworkIsolatedPods : 0;
+  if (key == "resources") return isFieldSet(value["limits"]["pids"]) ? kPerPodPidLimit : 0;
+  // A snapshot has the names instead of these fields.
+  return key == "stowage.dev/requiredFeatures" ? featuresOfEach(JsonElement(value), featureOfName)
+                                               : 0;
 }
 
 }  // namespace stowage::kubeapi
