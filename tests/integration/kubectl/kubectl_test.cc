@@ -102,7 +102,7 @@ TEST_F(KubectlStowageIt, ARollbackOfAnOlderSpecIsRefused) {
   await("db", "Ready", "True/AllReady");
   changeGroup("db", imagePatch("example.test/db:2"));
   await("db", "Ready", "True/AllReady");
-  auto seen = kubectl::GroupReader(*api_, ns_).everything("db");
+  auto seen = kubectl::GroupReader(*api_, ns_).groupWithObjects("db");
   ASSERT_TRUE(seen.has_value()) << seen.error().message();
   const auto plan = kubectl::planRollback(seen->json, seen->observed, {});
   ASSERT_TRUE(plan.has_value()) << plan.error().message();
