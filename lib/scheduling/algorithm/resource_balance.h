@@ -56,6 +56,7 @@ class ResourceBalance {
   }
   void add(const placement::Requests& requests, Wide sign) {
     for (Entry& entry : entries_) {
+      if (entry.resource == placement::kPods) entry.left += sign;
       for (const placement::Amount& amount : requests.amounts) {
         if (amount.resource == entry.resource) entry.left += sign * amount.value;
       }
