@@ -10,7 +10,10 @@ TEST(Registry, APluginIsBuiltExactlyWhenItsFilterCanBeMade) {
   for (const PluginDefinition& plugin : knownPlugins()) {
     const bool made = plugin.filter != nullptr || plugin.inter_pod_filter != nullptr;
     const bool built = plugin.support == config::Support::kBuilt;
-    EXPECT_EQ(made, built && plugin.points.contains(ExtensionPoint::kFilter)) << plugin.name;
+    // DeferredPodScheduling checks only bound pods, which never pass through the filters.
+    const bool filters_pending_pods =
+        plugin.points.contains(ExtensionPoint::kFilter) && plugin.name != "DeferredPodScheduling";
+    EXPECT_EQ(made, built && filters_pending_pods) << plugin.name;
   }
 }
 
