@@ -216,7 +216,7 @@ TEST_F(VerbsTest, TheNameOfAnOwnerCannotForgeALine) {
   api_.answer(member.dump());
   answerEverything();
   api_.answer("{}");
-  EXPECT_THAT(run(Verb::kReplace, "db-0-1"), HasSubstr("status db [2J x -n ns"));
+  EXPECT_THAT(run(Verb::kReplace, "db-0-1"), HasSubstr(R"(status $'db\033\1332J\012x' -n ns)"));
 }
 
 TEST(SessionTest, NeitherAnswersNorErrorsTouchTheTerminal) {

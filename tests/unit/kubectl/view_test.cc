@@ -146,7 +146,7 @@ TEST_F(StatusTest, NoNameInAStatusTouchesTheTerminal) {
   report.name = "db\x1b[2J\nx";
   report.paused = true;
   EXPECT_THAT(statusText(report), HasSubstr("ns/db [2J x: "));
-  EXPECT_THAT(statusText(report), HasSubstr("resume db [2J x -n ns"));
+  EXPECT_THAT(statusText(report), HasSubstr(R"(resume $'db\033\1332J\012x' -n ns)"));
 }
 
 TEST_F(StatusTest, AFailedRolloutThatWentBackGoesNowhereElse) {
