@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# All lints, each with its time. Ends with 1 when any of them failed. `all.sh tidy` runs only clang-tidy, on all sources.
+# All lints, each with its time. Ends with 1 when any of them failed. `all.sh tidy` runs only clang-tidy, on all sources,
+# and `all.sh tidy-changed` on the changed ones.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit
 export CCACHE_BASEDIR=$PWD CCACHE_NOHASHDIR=1
@@ -45,6 +46,9 @@ tidy() {
 
 if [[ ${1:-} == tidy ]]; then
   tidy --all
+  exit
+elif [[ ${1:-} == tidy-changed ]]; then
+  tidy
   exit
 fi
 
