@@ -1,10 +1,10 @@
 #include "conventions/machine_types.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <utility>
 
+#include "base/parse_number.h"
 #include "base/text.h"
 #include "conventions/instance_types.h"
 #include "conventions/machine_table.h"
@@ -15,10 +15,8 @@ namespace {
 // Returns 0 unless the whole text is a plausible number of vCPUs or MiB.
 int sizeNumberOf(std::string_view text) {
   constexpr int kMaxNumber = 1 << 24;
-  int number = 0;
-  const char* last = text.data() + text.size();
-  const bool is_number = std::from_chars(text.data(), last, number).ptr == last;
-  return is_number && number > 0 && number < kMaxNumber ? number : 0;
+  const int number = base::parseNumber<int>(text).value_or(0);
+  return number > 0 && number < kMaxNumber ? number : 0;
 }
 
 int cpuOfAwsSize(std::string_view size) {
