@@ -108,7 +108,9 @@ class ManPages(unittest.TestCase):
                 self.assertEqual(shown.stderr, "")
                 # A verb's whole description is on its own page.
                 helped = re.sub(
-                    r"(?s)\nSubcommands:\n.*?(\n\n|$)|Usage:|\n(Options|Positionals):", "\n", help_of(*words)
+                    r"(?s)\nSubcommands:\n.*?(\n\n|$)|Usage:|\n(Options|More options|Positionals):",
+                    "\n",
+                    help_of(*words),
                 )
                 self.assertEqual(
                     set(re.findall(r"[a-z]{3,}", helped)) - set(re.findall(r"[a-z]{3,}", shown.stdout)), set()
