@@ -5,6 +5,7 @@
 
 #include "base/version.h"
 #include "cmd/kubectl-stowage/connection_flags.h"
+#include "program/help_text.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -13,18 +14,18 @@ constexpr const char* kDescription =
     R"(Simulates and explains scheduling, and manages StatefulGroups.
 
 Inspect any cluster, even without Stowage installed. Only give-back changes anything:
-  kubectl stowage simulate                    # summary would Stowage save?
+  kubectl stowage simulate                    # what would Stowage save?
   kubectl stowage simulate --consolidate      # which nodes can be removed, in which order?
   kubectl stowage simulate --remove-node n1   # where would the pods of n1 move?
   kubectl stowage simulate -f job.yaml        # does it fit?
-  kubectl stowage explain web-0               # why is this pod pending, and summary would help?
+  kubectl stowage explain web-0               # why is this pod pending, and what would help?
   kubectl stowage rebalance                   # which nodes are being emptied, and which stay?
   kubectl stowage give-back -A                # return released pods, as after an uninstall
   kubectl stowage check                       # is anything wrong with schedulers and nodes?
 
 Manage a StatefulGroup (sfg), a replicated service that keeps its quorum through updates:
-  kubectl stowage status db                   # shards, members, summary the group waits for
-  kubectl stowage history db                  # summary each revision changed
+  kubectl stowage status db                   # shards, members, what the group waits for
+  kubectl stowage history db                  # what each revision changed
   kubectl stowage rollback db                 # return to the previous revision
   kubectl stowage restart db                  # replace all pods, one after another
   kubectl stowage pause db                    # stop the operator from changing the group
@@ -94,7 +95,7 @@ std::variant<ParsedCommand, program::EarlyExit> parseCommand(int argc, const cha
   if (auto early =
           program::parse(app, kProgram, base::versionLine("kubectl-stowage"), "verb", argc, argv))
     return *early;
-  if (options->parsed()) return program::EarlyExit{0, app.help()};
+  if (options->parsed()) return program::EarlyExit{0, program::helpText(app)};
   // The message about a wrong command line may contain a command.
   shell::Terminal terminal(clusterFlagsOf(parsed.connection));
   if (const std::string wrong = parsed.command->validate(parsed.connection); !wrong.empty())

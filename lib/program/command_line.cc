@@ -14,6 +14,7 @@
 #include "base/parse_number.h"
 #include "base/text.h"
 #include "kubeapi/label_syntax.h"
+#include "program/help_text.h"
 #include "program/pflag_syntax.h"
 
 namespace stowage::program {
@@ -104,7 +105,7 @@ std::optional<EarlyExit> parse(CLI::App& app, const std::string& program,
   try {
     app.parse(std::move(*arguments));
   } catch (const CLI::CallForHelp&) {
-    return EarlyExit{0, app.help()};
+    return EarlyExit{0, helpText(app)};
   } catch (const CLI::CallForVersion&) {
     return EarlyExit{0, version + "\n"};
   } catch (const CLI::RequiredError& error) {

@@ -1,11 +1,11 @@
-"""Reads what a program prints for --help, in the layout of CLI11, into values for man pages and completion."""
+"""Reads a program's --help, as lib/program/help_text.cc formats it, into values for man pages and completion."""
 
 import dataclasses
 import itertools
 import re
 from collections.abc import Callable
 
-COLUMN = 30  # where CLI11 begins a description
+COLUMN = 30  # where a description begins
 INDENT = " " * COLUMN
 PATH_TYPES = ("FILE", "FOLDER", "PATH")
 

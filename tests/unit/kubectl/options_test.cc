@@ -144,6 +144,7 @@ TEST(OptionsTest, HelpBeginsWithSimulateAndOnlyOptionsListsTheFlagsOfKubectl) {
     EXPECT_THAT(own, HasSubstr("see kubectl stowage options"));
     EXPECT_THAT(own, Not(HasSubstr("--token")));
   }
+  EXPECT_THAT(help, HasSubstr("# what would Stowage save?"));
   EXPECT_THAT(help, Not(HasSubstr("--token")));
   EXPECT_EQ(refused({"options"}).code, 0);
   EXPECT_THAT(refused({"options"}).text, HasSubstr("--token"));
