@@ -102,6 +102,33 @@ class Machines(unittest.TestCase):
         self.assertRegex(str(pools(items, prices=prices)[0]["warnings"]), "commitment.*older generation")
         self.assertIsNone(advice(retyped(items, "m6in.xlarge"), prices=prices))
 
+    def test_hardware_that_may_be_worse_is_named(self):
+        cores, bandwidth, disk = "slower cores", "bandwidth", "smaller local disk"
+        for today, line, expected in (
+            ("m5.xlarge", "m6a.xlarge,4,16", []),
+            ("m5.xlarge", "c5.xlarge,4,8", []),
+            ("c5.xlarge", "m5.xlarge,4,16", [cores]),
+            ("m5.xlarge", "m5a.xlarge,4,16", [cores, bandwidth]),
+            ("m6i.xlarge m6a.xlarge", "m5.xlarge,4,16", [cores, bandwidth]),
+            ("m5.xlarge", "m5.large,2,8", [bandwidth]),
+            ("m5n.xlarge", "m6i.xlarge,4,16", [bandwidth]),
+            ("m5d.xlarge", "c5d.xlarge,4,8", [disk]),
+            ("m5d.xlarge", "m5d.large,2,8", [bandwidth, disk]),
+            ("m5d.xlarge", "m6i.xlarge,4,16", ["has none"]),
+            ("fast-4", "fast-2,2,8", [bandwidth, disk]),
+            ("fast-4", "cheap-4,4,16", [cores, bandwidth, disk]),
+        ):
+            with self.subTest(today=today, line=line):
+                items = retyped(clouds.pool("m5.xlarge", 2, IDLE), *today.split())
+                prices = HEADER + "".join(f"{kind},4,16,1\n" for kind in today.split()) + f"{line},0.5"
+                (pool,) = pools(items, "--instance-types", line.split(",")[0], prices=prices)
+                named = [loss for loss in (cores, bandwidth, disk, "has none") if loss in str(pool["warnings"])]
+                self.assertEqual(named, expected)
+
+    def test_a_pool_that_only_shrinks_keeps_its_hardware(self):
+        (pool,) = pools(retyped(clouds.pool("m5.xlarge", 6, IDLE), "m5d.xlarge"), "--instance-types=m5d.xlarge")
+        self.assertNotIn("A new node may have", str(pool["warnings"]))
+
     def test_the_users_prices_are_not_compared_with_built_in_ones(self):
         items = clouds.pool("m5.xlarge", 3, [(3.5, 15)])
         self.assertIsNone(advice(items, "--price=m5.xlarge=5"))

@@ -1,19 +1,25 @@
 #include "planning/sizing/sizing_warnings.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "base/plural.h"
+#include "base/text.h"
+#include "conventions/instance_types.h"
 #include "conventions/machine_types.h"
 #include "conventions/node_keys.h"
+#include "conventions/node_labels.h"
 #include "conventions/pod_marks.h"
 #include "conventions/volume_names.h"
 #include "input/missing_input.h"
 #include "planning/rules/losses.h"
+#include "planning/sizing/pool_machine.h"
 #include "scheduling/cache/pod_marks.h"
 
 namespace stowage::planning {
@@ -63,6 +69,45 @@ std::vector<LossOfPod> lastingLossesOf(const kubeapi::Pod& pod,
   return dataLossesOf(with_data, objects);
 }
 
+// Compares types of different series.
+bool mayHaveSlowerCores(const conventions::MachineType& from, const conventions::MachineType& to) {
+  if (to.generation != from.generation) return to.generation < from.generation;
+  // Within a family, the series with the least memory, such as c5, often has the fastest cores.
+  return to.family != from.family || from.memory_gib < 3 * from.cpu;
+}
+
+// The search compares only vCPUs, memory and limits. This names what else may get worse.
+std::optional<std::string> hardwareWarning(const NodePool& pool, const NodeType& today,
+                                           const NodeType& next) {
+  using conventions::MachineType;
+  if (next.origin == NodeType::Origin::kToday) return std::nullopt;
+  // `today` has no name if the pool has several types.
+  const std::string name = base::lowerCase(conventions::instanceTypeOf(exampleNodeOf(pool)));
+  const auto from = conventions::findMachineType(name);
+  const auto to = conventions::findMachineType(next.name);
+  bool slower_cores = false;
+  bool less_bandwidth = next.limit_factor < 1;
+  bool smaller_disk = less_bandwidth || next.size.memory_gib < today.size.memory_gib;
+  if (!next.name.empty() &&
+      conventions::seriesOf(base::lowerCase(next.name)) != conventions::seriesOf(name)) {
+    const bool changes_family = !from || !to || from->family != to->family;
+    slower_cores = !from || !to || mayHaveSlowerCores(*from, *to);
+    less_bandwidth |=
+        changes_family && (slower_cores || (from && from->has(MachineType::kSpecialized)));
+    smaller_disk |= changes_family;
+  }
+  std::vector<const char*> losses;
+  if (slower_cores)
+    losses.push_back(from && to && to->generation < from->generation
+                         ? "slower cores of an older generation"
+                         : "slower cores");
+  if (less_bandwidth) losses.push_back("less network and storage bandwidth");
+  if (smaller_disk && !next.loses_local_disk && (!from || from->has(MachineType::kLocalDisk)))
+    losses.push_back("a smaller local disk");
+  if (losses.empty()) return std::nullopt;
+  return fmt::format("A new node may have {}.", fmt::join(losses, ", or "));
+}
+
 std::vector<std::string> warningsAboutType(const NodePool& pool, const NodeType& today,
                                            const SizeChoice& choice) {
   const NodeType& next = *choice.type;
@@ -88,10 +133,7 @@ std::vector<std::string> warningsAboutType(const NodePool& pool, const NodeType&
         fmt::format("Check that your zones offer {}, and that you have no reservation or "
                     "commitment for today's series.",
                     next.name));
-  const auto from = conventions::findMachineType(today.name);
-  const auto to = conventions::findMachineType(next.name);
-  if (from && to && to->generation < from->generation)
-    warnings.emplace_back("The new type is of an older generation, so its cores may be slower.");
+  if (const auto warning = hardwareWarning(pool, today, next)) warnings.push_back(*warning);
   if (next.allocatable.pods < today.allocatable.pods && next.size.isSimilarTo(today.size)) {
     warnings.push_back(fmt::format("The pod limit of a node falls from {:.0f} to {:.0f}.",
                                    today.allocatable.pods, next.allocatable.pods));
