@@ -81,6 +81,21 @@ def static_etcd(pod: Object, name: str) -> None:
     del pod["initContainers"]
 
 
+def static_zookeeper(pod: Object, name: str) -> None:
+    """Lists fixed members, and keeps the recipe's settings and readiness probe. ZooKeeper has no switchover."""
+    script = """
+        . /recipe/functions.sh
+        . /recipe/volume.sh
+        until resolves_to_me "$(host_of "$STOWAGE_ORDINAL")"; do sleep 1; done
+        echo "$my_id" > /data/myid
+        { grep -v reconfigEnabled /recipe/zoo.cfg; entry 0; entry 1; entry 2; } > /tmp/zoo.cfg
+        export SERVER_JVMFLAGS="-Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1"
+        exec zkServer.sh start-foreground /tmp/zoo.cfg
+    """
+    pod["containers"][0]["command"] = ["bash", "-ec", script]
+    add_member_variables(pod, name)
+
+
 def hooks_by_kubelet(pod: Object, agent: Object, name: str) -> None:
     """The recipe's own commands: a pod is ready only when it has caught up, and a leader switches over before it stops."""
     main = pod["containers"][0]
@@ -95,6 +110,11 @@ def hooks_by_kubelet(pod: Object, agent: Object, name: str) -> None:
         "timeoutSeconds": 10,
         "failureThreshold": 600,
     }
+    add_member_variables(pod, name)
+
+
+def add_member_variables(pod: Object, name: str) -> None:
+    """The recipes' scripts need these variables, which the operator sets in a group."""
     for container in pod["containers"] + pod.get("initContainers", []):
         container["env"] = [
             *container["env"],
@@ -120,6 +140,8 @@ def stateful_set(group: Object) -> list[Object]:
     }
     if name == "etcd":
         static_etcd(pod, name)
+    elif name == "zookeeper":
+        static_zookeeper(pod, name)
     else:
         hooks_by_kubelet(pod, spec["agent"], name)
     claims = [{"metadata": {"name": claim["name"]}, "spec": claim["spec"]} for claim in spec["volumeClaimTemplates"]]

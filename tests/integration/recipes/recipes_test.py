@@ -7,7 +7,7 @@ tests/integration/recipes/recipes_test.py BUILD [unittest's arguments]
   STOWAGE_RECIPES           systems, of etcd valkey postgresql zookeeper (default: the first three)
   STOWAGE_RECIPES_RESTARTS  rolling restarts (default 1; 20 in `make full`)
   STOWAGE_RECIPES_DRAINS    rounds in which every node is drained (default 1; 5 in `make full`)
-  STOWAGE_RECIPES_COMPARE   1: also restart and drain a StatefulSet of each system, except ZooKeeper. Its losses are only printed
+  STOWAGE_RECIPES_COMPARE   1: also restart and drain a StatefulSet of each system. Its losses are only printed
   STOWAGE_RECIPES_SEED      of the times at which the operator is killed (default 1)
   STOWAGE_RECIPES_FORMER    a folder like examples/: groups start with its recipes, and are updated (default: former/)
   STOWAGE_RECIPES_IPV6      a prefix such as fd00:: whose addresses are local: pods get those
@@ -116,9 +116,7 @@ class Recipes(unittest.TestCase):
         cls.addClassCleanup(stack.close)
         cls.cluster = open_cluster(stack, BUILD)
         cls.groups = [Group(cls.cluster, system) for system in SYSTEMS]
-        cls.all = cls.groups + [
-            StatefulSet(cls.cluster, system) for system in SYSTEMS if COMPARE and system != "zookeeper"
-        ]
+        cls.all = cls.groups + [StatefulSet(cls.cluster, system) for system in SYSTEMS if COMPARE]
         former = [group for group in cls.groups if (manifests.FORMER / group.system).is_dir()]
         for group in former:
             group.recipes = manifests.FORMER
