@@ -42,7 +42,10 @@ def run_both(build="build/dev"):
 
 if __name__ == "__main__":
     run(CONTROLPLANE, "build")
-    if int(re.search(r"v1\.(\d+)", run(CONTROLPLANE, "describe"))[1]) < 37:
+    minor = int(re.search(r"v1\.(\d+)", run(CONTROLPLANE, "describe"))[1])
+    if minor > 37 and sys.argv[2:3] != ["stowage"]:
+        sys.exit("The cases describe kube-scheduler 1.37. Set K8S=1.37.3, or add the argument stowage.")
+    if minor < 37:
         print("[  SKIPPED ] Kubernetes serves these PodGroups since 1.37.")
         sys.exit()
     sys.exit(not (run_side if len(sys.argv) > 2 else run_both)(*sys.argv[1:]))
