@@ -4,10 +4,13 @@
 scripts/dashboards.py          writes them
 scripts/dashboards.py --check  says which are not current; exit code 1 then
 """
+import itertools
 import json
+import math
 import pathlib
 
 from lib.generated import write_or_check
+from lib.health_panels import OPERATOR_HEALTH, SCHEDULER_HEALTH, Stat
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 FOLDER = ROOT / "charts/stowage/files/dashboards"
@@ -33,8 +36,14 @@ def gauge(family, labels="", by="", how="sum"):
     return f"{how} by ({by}) ({family}{{{OF}{', ' + labels if labels else ''}}})"
 
 
-# The title of a row, or a panel: (title, unit, [(expression, legend)], description).
+class Collapsed(str):
+    """The title of a row about a feature that is off by default."""
+
+
+# The title of a row, a Stat, or a time series: (title, unit, [(expression, legend)], description).
 SCHEDULER = [
+    "Health",
+    *SCHEDULER_HEALTH,
     "Overview",
     ("Replicas", "short", [(f"sum(up{{{OF}}})", "up"), (gauge("leader_election_master_status"), "leading")],
      "Running replicas, and how many of them lead. One should lead."),
@@ -56,17 +65,17 @@ SCHEDULER = [
     ("Attempts per pod", "short", [(quantile(0.99, "scheduler_pod_scheduling_attempts"), "99 %")],
      "More than one attempt means missing resources or failures."),
     "Packing",
-    ("Used and empty nodes", "short", [(gauge("stowage_packing_nodes", by="state"), "{{state}}")],
+    ("Used and empty nodes", "short", [(gauge("stowage_packing_nodes", by="state", how="max"), "{{state}}")],
      "A node counts as used if it has a pod that is neither static nor of a DaemonSet."),
     ("Utilisation of used nodes", "percentunit",
      [(gauge("stowage_packing_requested", 'state="used"', "resource") + " / (" +
        gauge("stowage_packing_allocatable", 'state="used"', "resource") + " > 0)", "{{resource}}")],
      "Requested share of the allocatable resources."),
-    ("Stranded cores", "short", [(gauge("stowage_packing_stranded", 'resource="cpu"'), "cores")],
+    ("Stranded cores", "short", [(gauge("stowage_packing_stranded", 'resource="cpu"', how="max"), "cores")],
      "Free on used nodes that lack another resource for one more average pod."),
-    ("Stranded memory", "bytes", [(gauge("stowage_packing_stranded", 'resource="memory"'), "memory")],
+    ("Stranded memory", "bytes", [(gauge("stowage_packing_stranded", 'resource="memory"', how="max"), "memory")],
      "Free on used nodes that lack another resource for one more average pod."),
-    "Rebalancer and hot nodes",
+    Collapsed("Rebalancer and hot nodes"),
     ("Plan", "short", [(gauge("stowage_rebalancer_planned_nodes"), "nodes to empty"), (gauge("stowage_rebalancer_planned_moves"), "moves")],
      "What is left of the rebalancer's plan. In mode DryRun: what it would do."),
     ("Moves per hour", "short", [("3600 * " + rate("stowage_rebalancer_moves_total", by="result"), "{{result}}")],
@@ -80,6 +89,11 @@ SCHEDULER = [
     ("Open moves and missing pods", "short", [(gauge("stowage_rebalancer_open_moves", how="max"), "open moves"),
                                               (gauge("stowage_rebalancer_missing_pods", how="max"), "missing pods")],
      "A move is open until its workload has its pods again; maxUnavailable limits their number. Missing pods are open moves that have failed."),
+    ("Errors of the rebalancer per hour", "short", [("3600 * " + rate("stowage_rebalancer_errors_total", by="cause"), "{{cause}}")],
+     "By cause: a missing permission, no answer of the API server, a busy scheduling thread, or an exception."),
+    ("Empty and hot nodes", "short", [(gauge("stowage_rebalancer_empty_nodes", how="max"), "empty"), (gauge("stowage_scheduler_hot_nodes", how="max"), "hot")],
+     "Empty nodes wait for an autoscaler to remove them. New pods avoid hot nodes, whose real usage is above a threshold."),
+    Collapsed("Starting new pods first"),
     ("Releases per hour", "short", [("3600 * " + rate("stowage_start_first_releases_total", by="purpose"), "released for {{purpose}}"),
                                     ("3600 * " + rate("stowage_start_first_given_back_total", by="purpose"), "given back after {{purpose}}")],
      "With startFirst, a pod is released so that its replacement starts first. It is given back if that fails, or if nobody drains its node."),
@@ -91,17 +105,14 @@ SCHEDULER = [
      [("3600 * " + rate("stowage_eviction_webhook_holds_total"), "held"),
       ("3600 * " + rate("stowage_eviction_webhook_requests_total", 'result!="held"', by="result"), "{{result}}")],
      "A held eviction counts once, and again when it is allowed. With timed_out, unprotected and error, no new pod may be ready; the events NotHeld say why."),
-    ("Errors of the rebalancer per hour", "short", [("3600 * " + rate("stowage_rebalancer_errors_total", by="cause"), "{{cause}}")],
-     "By cause: a missing permission, no answer of the API server, a busy scheduling thread, or an exception."),
-    ("Empty and hot nodes", "short", [(gauge("stowage_rebalancer_empty_nodes"), "empty"), (gauge("stowage_scheduler_hot_nodes"), "hot")],
-     "Empty nodes wait for an autoscaler to remove them. New pods avoid hot nodes, whose real usage is above a threshold."),
-    "Gangs and devices",
+    "Gangs",
     ("Pod groups", "short", [(gauge("stowage_scheduler_pod_groups", by="state"), "{{state}}")],
      "Waiting: no member is bound. Partial: fewer than the minimum are bound. Scheduled: the minimum is bound."),
     ("Attempts of pod groups", "ops", [(rate("stowage_scheduler_pod_group_attempts_total", by="result"), "{{result}}")],
      "By result. One attempt decides all waiting members of a group."),
     ("Pods of gangs below their minimum", "short", [(gauge("stowage_scheduler_pod_group_idle_requests", 'resource="pods"', by="gang_namespace, gang"), "{{gang_namespace}}/{{gang}}")],
      "These pods hold nodes, and usually idle until the other members have one."),
+    Collapsed("Devices"),
     ("Device conflicts", "ops", [(rate("stowage_scheduler_device_conflicts_total", by="outcome"), "{{outcome}}")],
      "Another scheduler allocated the same device. Yielded: Stowage gave it back in time. Bound: two claims have it."),
     "Reasons for pending pods",
@@ -128,7 +139,12 @@ SCHEDULER = [
                                              'call_type="pod_binding"'), "Until the API server has answered."),
 ]
 
+# Every replica reports every group.
+CONDITIONS = gauge("stowage_group_condition", by="namespace, group, type", how="max")
+
 OPERATOR = [
+    "Health",
+    *OPERATOR_HEALTH,
     "Overview",
     ("Replicas", "short", [(f"sum(up{{{OF}}})", "up"), (gauge("leader_election_master_status"), "leading")],
      "Running replicas, and how many of them lead. One should lead."),
@@ -155,10 +171,8 @@ OPERATOR = [
      [(gauge("stowage_group_quorate_shards", by="namespace, group", how="max") + " / " +
        gauge("stowage_group_shards", by="namespace, group", how="max"), "{{namespace}}/{{group}}")],
      "Share of the desired shards."),
-    ("Conditions", "short", [(gauge("stowage_group_condition", by="type", how="count") + " - " +
-                              gauge("stowage_group_condition", by="type"), "not {{type}}"),
-                             (gauge("stowage_group_condition", by="type"), "{{type}}")],
-     "Number of groups by condition, summed over the selected instances."),
+    ("Conditions", "short", [(f"sum by (type) (1 - {CONDITIONS})", "not {{type}}"), (f"sum by (type) ({CONDITIONS})", "{{type}}")],
+     "Number of groups by condition."),
     ("Quarantined claims", "short", [(gauge("stowage_claims_quarantined", by="namespace, group", how="max") + " > 0",
                                         "{{namespace}}/{{group}}")],
      "Claims of former members of a consensus. You decide whether they may be used again."),
@@ -180,7 +194,7 @@ OPERATOR = [
     ("Retries", "ops", [(rate("workqueue_retries_total", by="name"), "{{name}}")], "Items that are retried after a failure."),
     ("Longest running reconcile", "s", [(gauge("workqueue_longest_running_processor_seconds", by="name", how="max"),
                                       "{{name}}")], "Rises steadily if a reconcile hangs."),
-    "Roles",
+    Collapsed("Role probes"),
     ("Failed role probes", "ops", [(rate("stowage_role_probe_failures_total", by="reason"), "{{reason}}")],
      "Probes without a usable answer, by reason."),
     ("Duration of role probes", "s", quantiles("stowage_role_probe_duration_seconds"), "With and without an answer."),
@@ -219,30 +233,57 @@ def variables(job):
     ]
 
 
-def panels(rows):
-    out, x, y = [], 0, 0
-    width, height = 8, 7
-    for row in rows:
-        if isinstance(row, str):
-            y += height if x else 0
-            x = 0
-            out.append({"id": len(out) + 1, "type": "row", "title": row, "collapsed": False, "panels": [],
-                        "gridPos": {"h": 1, "w": 24, "x": 0, "y": y}})
-            y += 1
-            continue
-        title, unit, targets, description = row
-        out.append({
-            "id": len(out) + 1, "type": "timeseries", "title": title, "description": description, "datasource": SOURCE,
-            "gridPos": {"h": height, "w": width, "x": x, "y": y},
-            "fieldConfig": {"defaults": {"unit": unit, "min": None if title == "Headroom" else 0}, "overrides": []},
-            "options": {"legend": {"displayMode": "list", "placement": "bottom", "showLegend": True},
-                        "tooltip": {"mode": "multi", "sort": "desc"}},
-            "targets": [{"refId": chr(ord("A") + i), "datasource": SOURCE, "expr": expr, "legendFormat": legend}
-                        for i, (expr, legend) in enumerate(targets)],
-        })
-        x += width
-        if x >= 24:
-            x, y = 0, y + height
+def time_series(title, unit, targets, description):
+    return {
+        "type": "timeseries", "title": title, "description": description, "datasource": SOURCE,
+        "fieldConfig": {"defaults": {"unit": unit, "min": None if title == "Headroom" else 0}, "overrides": []},
+        "options": {"legend": {"displayMode": "list", "placement": "bottom", "showLegend": True},
+                    "tooltip": {"mode": "multi", "sort": "desc"}},
+        "targets": [{"refId": chr(ord("A") + i), "datasource": SOURCE, "expr": expr, "legendFormat": legend}
+                    for i, (expr, legend) in enumerate(targets)],
+    }
+
+
+def stat_panel(stat):
+    # Grafana shows a missing value in the color of the first step, so that step is neutral.
+    steps = [{"value": value, "color": color} for value, color in {None: "text", **stat.colors}.items()]
+    names = {str(value): {"text": text, "index": i} for i, (value, text) in enumerate((stat.names or {}).items())}
+    return {
+        "type": "stat", "title": stat.title, "description": stat.description, "datasource": SOURCE,
+        "fieldConfig": {"defaults": {"unit": stat.unit, "decimals": 0, "noValue": "Unknown", "color": {"mode": "thresholds"},
+                                     "thresholds": {"mode": "absolute", "steps": steps},
+                                     "mappings": [{"type": "value", "options": names}] if names else []},
+                        "overrides": []},
+        "options": {"reduceOptions": {"calcs": ["last"], "fields": "", "values": False}, "colorMode": "value",
+                    "graphMode": "none", "textMode": "auto", "justifyMode": "auto", "orientation": "auto"},
+        # A range query would keep showing the last value of a program that has stopped.
+        "targets": [{"refId": "A", "datasource": SOURCE, "expr": stat.expression, "legendFormat": stat.legend or stat.title,
+                     "instant": True, "range": False}],
+    }
+
+
+def panels(items):
+    rows = {}
+    for item in items:
+        if isinstance(item, str):
+            members = rows[item] = []
+        else:
+            members.append(stat_panel(item) if isinstance(item, Stat) else time_series(*item))
+    out, ids, y = [], itertools.count(1), 0
+    for title, members in rows.items():
+        row = {"id": next(ids), "type": "row", "title": title, "collapsed": isinstance(title, Collapsed), "panels": [],
+               "gridPos": {"h": 1, "w": 24, "x": 0, "y": y}}
+        out.append(row)
+        y += 1
+        # Stats take two lines, so that their titles fit on a laptop's screen.
+        columns, height = (math.ceil(len(members) / 2), 4) if members[0]["type"] == "stat" else (3, 7)
+        width = 24 // columns
+        for i, panel in enumerate(members):
+            position = {"h": height, "w": width, "x": i % columns * width, "y": y + i // columns * height}
+            # Grafana expects the panels of a collapsed row inside it, and those of an open row after it.
+            (row["panels"] if row["collapsed"] else out).append({"id": next(ids), **panel, "gridPos": position})
+        if not row["collapsed"]:
+            y += math.ceil(len(members) / columns) * height
     return out
 
 

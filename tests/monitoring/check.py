@@ -9,6 +9,9 @@ import re
 import subprocess
 import sys
 
+import dashboard_cases
+import grafana
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 RULES = sorted((ROOT / "charts/stowage/files/rules").glob("*.yaml"))
 DASHBOARDS = sorted((ROOT / "charts/stowage/files/dashboards").glob("*.json"))
@@ -80,7 +83,7 @@ def check_panel(where, panel, known):
             expect('cluster="$cluster"' in selector and 'job="$job"' in selector,
                    f"{where}: a selector without cluster or job: {{{selector}}}")
         for window in re.findall(r"\[([^\]]*)\]", expr):
-            expect(window == "$__rate_interval", f"{where}: a fixed window [{window}]")
+            expect(window == ("$__range" if panel["type"] == "stat" else "$__rate_interval"), f"{where}: a wrong window [{window}]")
         for family in families_in(re.sub(r"\{[^}]*\}", "", expr)):
             expect(family in known, f"{where}: {family} is not in docs/reference/metrics.md")
 
@@ -94,9 +97,8 @@ def check_dashboards(known):
         uids.add(board["uid"])
         names = [v["name"] for v in board["templating"]["list"]]
         expect(names[:1] == ["datasource"] and {"job", "cluster"} <= set(names), f"{path.name}: variables")
-        for panel in board["panels"]:
-            if panel["type"] == "row":
-                continue
+        faults.extend(f"{path.name}: {fault}" for fault in grafana.layout_faults(board))
+        for panel in grafana.panels_of(board):
             count += 1
             check_panel(f"{path.name}, {panel['title']}", panel, known)
     return count
@@ -107,6 +109,7 @@ def main():
     known = documented()
     alerts = check_rules(known)
     panels = check_dashboards(known)
+    faults.extend(dashboard_cases.faults(promtool))
     for command in [["check", "rules", *map(str, RULES)], ["test", "rules", *map(str, CASES)]]:
         done = subprocess.run([promtool, *command], capture_output=True, text=True)
         expect(done.returncode == 0, done.stdout + done.stderr)

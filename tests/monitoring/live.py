@@ -4,7 +4,7 @@ while they work on a real kube-apiserver. Then: promtool finds nothing wrong wit
 expression of the dashboards, of the rules and of other people's dashboards has an answer, and other people's
 alerts fire when they should; a standby serves the same families, and zeros where numbers are summed up over
 replicas. And the log level is changed on the way, and a stand-in for a trace collector is sent a trace of
-every attempt.
+every attempt. The first row of each dashboard must show the right values, also after the programs have stopped.
 
 tests/monitoring/live.py [BUILD_DIR]     needs the control plane's binaries (make controlplane)
 """
@@ -28,6 +28,8 @@ import urllib.request
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 # Found by the path that was set above, hence not among the first.
+import grafana  # noqa: E402
+import health_row  # noqa: E402
 import members  # noqa: E402
 import queries  # noqa: E402
 import tls  # noqa: E402
@@ -126,8 +128,8 @@ class Cluster:
         self.processes[name].send_signal(signal.SIGTERM)
         self.processes[name].wait(timeout=30)
 
-    def serve(self, program, identity, number, *flags):
-        port = free_port()
+    def serve(self, program, identity, number, *flags, port=None):
+        port = port or free_port()
         self.spawn(f"{program}-{number}",
                    [f"{self.build}/cmd/{program}/stowage-{program}", "--kubeconfig", identity, "--bind-address",
                     "127.0.0.1", "--secure-port", str(port), "--leader-elect-resource-namespace", "kube-system", *flags])
@@ -176,7 +178,7 @@ def fetch(port, path, token=None, scheme="https", put=None):
         return error.code, error.read().decode()
 
 
-def start_prometheus(cluster, binary, token, scheduler_ports, operator_port):
+def start_prometheus(cluster, binary, token, scheduler_ports, operator_ports):
     (cluster.folder / "token").write_text(token)
 
     def job(name, ports, path="/metrics"):
@@ -187,8 +189,8 @@ def start_prometheus(cluster, binary, token, scheduler_ports, operator_port):
 
     config = {"global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
               "rule_files": [str(FILES / "rules/*.yaml")],
-              "scrape_configs": [job("stowage-scheduler", scheduler_ports), job("stowage-operator", [operator_port]),
-                                 job("slis", [*scheduler_ports, operator_port], "/metrics/slis")]}
+              "scrape_configs": [job("stowage-scheduler", scheduler_ports), job("stowage-operator", operator_ports),
+                                 job("slis", [*scheduler_ports, operator_ports[0]], "/metrics/slis")]}
     path = cluster.folder / "prometheus.yml"
     path.write_text(json.dumps(config))  # JSON is YAML
     port = free_port()
@@ -234,12 +236,6 @@ def big_pod():
                      "containers": [{"name": "c", "image": "pause", "resources": {"requests": {"cpu": "500"}}}]}}
 
 
-def filled(expression, job, instances):
-    for name, value in (("$cluster", "here"), ("$job", job), ("$instance", instances), ("$__rate_interval", "1m")):
-        expression = expression.replace(name, value)
-    return expression
-
-
 def has_answer(port, expression):
     data = ask(port, "query", query=expression)
     if isinstance(data, str):
@@ -254,23 +250,22 @@ def check_answers(port, scheduler_ports, operator_port):
     def expect(where, expression, job):
         nonlocal asked
         asked += 1
-        if not has_answer(port, filled(expression, job, ".+")):
+        if not has_answer(port, grafana.filled(expression, job)):
             faults.append(f"{where}: no answer to {expression}")
 
     for name in ("scheduler", "operator"):
-        board = json.loads((FILES / f"dashboards/stowage-{name}.json").read_text())
-        for panel in board["panels"]:
-            for target in panel.get("targets", []):
+        for panel in grafana.panels_of(grafana.dashboard(name)):
+            for target in panel["targets"]:
                 expect(f"dashboard {name}, {panel['title']}", target["expr"], f"stowage-{name}")
     for expression in [*queries.mixin_dashboard(), *queries.mixin_rules(), *queries.OTHERS]:
         expect("other dashboards", expression, "stowage-scheduler")
     for expression, why in queries.DEAD.items():
-        if has_answer(port, filled(expression, "stowage-scheduler", ".+")):
+        if has_answer(port, grafana.filled(expression, "stowage-scheduler")):
             faults.append(f"named as dead ({why}), and has an answer: {expression}")
     expect("other dashboards", re.sub(', code=~"5.."', "", queries.FAULTS), "stowage-scheduler")
-    has_answer(port, filled(queries.FAULTS, "stowage-scheduler", ".+"))  # or none: but no error
+    has_answer(port, grafana.filled(queries.FAULTS, "stowage-scheduler"))  # or none: but no error
     for name, expression in queries.ALERTS.items():
-        if has_answer(port, filled(expression, "stowage-scheduler", ".+")):
+        if has_answer(port, grafana.filled(expression, "stowage-scheduler")):
             faults.append(f"{name} fires for a scheduler that is well")
     # It speaks when there is nobody to ask at all.
     expect("kubernetes-mixin's alert", queries.ALERTS["KubeSchedulerDown"], "a-job-without-targets")
@@ -427,9 +422,11 @@ def main():
         standby = cluster.serve("scheduler", identity, 2, "--logging-format=json", "--tls-min-version=VersionTLS13")
         operator = cluster.serve("operator", run(CONTROLPLANE, "operator-identity", str(cluster.folder / "cp")), 1,
                                  "--hook-service-account=stowage-system:stowage-operator", *tls.rsa_certificate(cluster.folder))
-        port = start_prometheus(cluster, prometheus, token, [leader, standby], operator)
+        wait_for("the first operator leads", lambda: cluster.k("get", "lease", "stowage-operator", "-n", "kube-system", check=False))
+        standby_operator = cluster.serve("operator", cluster.admin, 2)
+        port = start_prometheus(cluster, prometheus, token, [leader, standby], [operator, standby_operator])
         wait_for("all targets are up", lambda: len(
-            [t for t in ask(port, "targets")["activeTargets"] if t["health"] == "up"]) == 6)
+            [t for t in ask(port, "targets")["activeTargets"] if t["health"] == "up"]) == 7)
         work(cluster)
         members.trouble(cluster, wait_for, lambda expression: has_answer(port, expression))
         # The leader looks at the packing every 15 s.
@@ -453,9 +450,13 @@ def main():
                      "/debug/snapshot", "/explain"):
             if fetch(leader, path)[0] != 401:
                 faults.append(f"{path} is open")
+        health = health_row.HealthRow(cluster, lambda expression: ask(port, "query", query=expression)["result"])
+        health.check_with_standbys()
         cluster.end("scheduler-2")
-        alert = filled(queries.ALERTS["KubeSchedulerInstanceUnreachable"], "stowage-scheduler", ".+")
+        alert = grafana.filled(queries.ALERTS["KubeSchedulerInstanceUnreachable"], "stowage-scheduler")
         wait_for("kubernetes-mixin's alert tells of a replica that is gone", lambda: has_answer(port, alert))
+        health.check_webhook(standby, free_port())
+        health.check_outage()
         for family in upstream.unmentioned():
             faults.append(f"docs/reference/metrics.md does not say what became of kube-scheduler's {family}")
     finally:

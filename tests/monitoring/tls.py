@@ -39,7 +39,7 @@ def wrong_ciphers(port):
 
 def rsa_certificate(folder):
     """The flags that serve it."""
-    key, certificate = str(folder / "rsa.key"), str(folder / "rsa.crt")
+    key, certificate = str(folder / "tls.key"), str(folder / "tls.crt")
     subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=localhost",
                     "-keyout", key, "-out", certificate], check=True, capture_output=True)
     return "--tls-private-key-file", key, "--tls-cert-file", certificate
