@@ -122,8 +122,9 @@ build() {
   "$here/../controlplane/controlplane.sh" build kubelet kube-proxy
   mkdir -p "$out"
   "$here/../tools/tools.sh" build helm helm4
-  (cd "$here/app" && CGO_ENABLED=0 go build -trimpath -ldflags '-s -w' -o "$out/app" .)
-  (cd "$here/dns" && CGO_ENABLED=0 go build -trimpath -ldflags '-s -w' -o "$out/coredns" .)
+  require_go
+  (cd "$here/app" && exec_go_build -ldflags '-s -w' -o "$out/app" .)
+  (cd "$here/dns" && exec_go_build -ldflags '-s -w' -o "$out/coredns" .)
 }
 
 run() {
