@@ -16,6 +16,7 @@ import chart  # noqa: E402
 ADDRESS = "10.89.0.{}"  # of a node by its number; pods reach the API server at the first
 POD_CIDR = "10.88.0.0/16"
 NODE_CIDR = "10.88.{}.0/24"
+SERVICE_CIDR = "10.96.0.0/16"
 DNS = "10.96.0.10"
 APP = "stowage.dev/e2e/app:1"  # without arguments it waits, as the sandbox of a pod does
 LIMIT = 600  # seconds that anything may take: it is a machine with other work that needs minutes
@@ -139,6 +140,8 @@ class Cluster:
         """The parts that need no API server come up beside it."""
         for number, _ in enumerate(self.nodes, 1):
             chart.command("ip", "address", "add", ADDRESS.format(number) + "/32", "dev", "lo")
+        # There is no default route, and without a route no packet of the API server or of a test reaches the rules of kube-proxy.
+        chart.command("ip", "route", "add", SERVICE_CIDR, "dev", "lo", "src", ADDRESS.format(1))
         pathlib.Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
         for number, name in enumerate(self.nodes, 1):
             self.start_containerd(number, name)

@@ -112,8 +112,6 @@ class StartFirst(installed.Installed):
         self.configure("install", "Enabled")
         self.k("apply", "-f", "-", stdin=MANIFESTS)
         address = self.k("get", "service", "web", "-n", "shop", "-o", "jsonpath={.spec.clusterIP}")
-        # The nodes have no default route, and without a route no packet reaches the rules of kube-proxy.
-        node.chart.command("ip", "route", "add", address, "dev", "lo", "src", node.ADDRESS.format(1))
         client = Client(address)
         node.wait_for("the Service answers", lambda: client.call() or client.answers)
         client.failures.clear()

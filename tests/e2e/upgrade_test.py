@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 """The earlier release, with routing, the rebalancer and a StatefulGroup, is upgraded and rolled back by the commands of
-docs/start/install.md on real nodes. Run by `make e2e`, inside the namespaces of e2e.sh."""
+the manual on real nodes. The rollbacks interrupt holds of the eviction webhook. Run by `make e2e`, inside the
+namespaces of e2e.sh."""
 
 import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
@@ -10,15 +12,19 @@ import re
 import threading
 import time
 import unittest
+from collections.abc import Iterator
 
 import archive
 import installed
 import node
 from installed import LIMIT, NAMESPACE
+from single_replica import SingleReplica, wait_for_webhook
 
 EARLIER = pathlib.Path(os.environ["E2E_EARLIER"])
 # The nodes that stay. The rebalancer empties one of the others under each version.
 KEPT = ["node-1", "node-2"]
+# The Helm revisions of the earlier release.
+WITHOUT_START_FIRST, WITH_START_FIRST = "1", "2"
 SCHEDULER = {
     "routing": {"enabled": True},
     "config": {"rebalancing": {"mode": "Enabled", "interval": "1s", "minPodAge": "0s"}},
@@ -71,11 +77,27 @@ PROBE = {
         "containers": [{"name": "main", "image": node.APP}],
     },
 }
+REFUSE_UPDATES = """
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {{name: refuse-updates}}
+spec:
+  matchConstraints:
+    resourceRules: [{{apiGroups: [""], apiVersions: [v1], resources: [pods], resourceNames: [{pod}], operations: [UPDATE]}}]
+  validations:
+  - expression: >-
+      !request.userInfo.?extra[?'authentication.kubernetes.io/pod-name'].orValue([]).exists(name, name in {writers})
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {{name: refuse-updates}}
+spec: {{policyName: refuse-updates, validationActions: [Deny]}}
+"""
 
 
-def command_of_the_manual(start: str) -> str:
-    blocks = re.findall(r"```sh\n(.*?)```", (node.ROOT / "docs/start/install.md").read_text(), re.DOTALL)
-    return next(block for block in blocks if block.startswith(start)).replace("REVISION", "1")
+def command_of_the_manual(start: str, page: str = "docs/start/install.md") -> str:
+    blocks = re.findall(r"```sh\n(.*?)```", (node.ROOT / page).read_text(), re.DOTALL)
+    return next(block for block in blocks if block.startswith(start))
 
 
 class Upgrade(installed.Installed):
@@ -104,7 +126,7 @@ class Upgrade(installed.Installed):
                 "",
             )
 
-    def follow_the_manual(self, start: str) -> str:
+    def follow_the_manual(self, command: str) -> str:
         """In a checkout in which make image has built the image under test."""
         checkout = self.node.folder / "checkout"
         if not checkout.exists():
@@ -118,7 +140,7 @@ class Upgrade(installed.Installed):
             checkout,
             "bash",
             "-ec",
-            command_of_the_manual(start),
+            command,
             env={"KUBECONFIG": self.node.admin, "PATH": f"{pathlib.Path(self.helm).parent}:{os.environ['PATH']}"},
         )
         self.assertGreater(len(self.waits), before, "no pod was bound meanwhile")
@@ -171,7 +193,7 @@ class Upgrade(installed.Installed):
         self.k("uncordon", *KEPT)
         node.wait_for(f"both pods have left {spare}", lambda: [name in KEPT for name in placed()] == [True] * 2)
 
-    def check_a_version(self, tag: str, spare: str) -> None:
+    def wait_for_programs(self, tag: str) -> None:
         def programs() -> list[object]:
             pods = json.loads(self.k("get", "pods", "-n", NAMESPACE, "-o", "json"))["items"]
             return [
@@ -181,8 +203,78 @@ class Upgrade(installed.Installed):
             ]
 
         node.wait_for(f"only programs of {tag} run", lambda: programs() == [(f"stowage:{tag}", True, 0)] * 4)
+
+    def check_a_version(self, tag: str, spare: str) -> None:
+        self.wait_for_programs(tag)
         self.check_the_operator(f"checked before {spare}")
         self.check_the_rebalancer(spare)
+
+    def schedulers(self) -> list[str]:
+        return [pod["metadata"]["name"] for pod in self.pods(NAMESPACE, "app.kubernetes.io/component=scheduler")]
+
+    @contextlib.contextmanager
+    def on_a_cordoned_node(self, *names: str) -> Iterator[list[SingleReplica]]:
+        self.wait_for_programs(self.tag)
+        self.k("cordon", KEPT[1])
+        replicas = [SingleReplica(self.node, name) for name in names]
+        self.k("uncordon", KEPT[1])
+        annotations = ("get", "node", KEPT[0], "-o", "jsonpath={.metadata.annotations}")
+        before = self.k(*annotations)
+        self.k("cordon", KEPT[0])
+        wait_for_webhook(self.node)
+        yield replicas
+        self.assertEqual(self.k(*annotations), before)
+        for replica in replicas:
+            replica.delete()
+        self.k("uncordon", KEPT[0])
+
+    def roll_back(self, revision: str, earlier: str) -> None:
+        self.follow_the_manual(command_of_the_manual("helm history").replace("REVISION", revision))
+        self.assertEqual(self.k("get", "validatingwebhookconfigurations", "-o", "name"), "")
+        self.wait_for_programs(earlier)
+
+    def check_given_back(self, replica: SingleReplica) -> None:
+        replica.wait_until_only(replica.first)
+        metadata = replica.metadata()
+        # Only the newer scheduler reads this annotation. Any other one could keep an autoscaler from evicting the pod.
+        del metadata["annotations"]["stowage.dev/eviction"]
+        self.assertEqual(metadata, replica.original)
+        self.assertEqual(replica.evict(), "")
+
+    def check_a_rollback_during_holds(self, earlier: str) -> None:
+        with self.on_a_cordoned_node("finished", "aborted", "running") as (finished, aborted, running):
+            surge = finished.hold()
+            finished.make_ready(surge)
+            node.wait_for("the eviction is allowed", lambda: finished.evict() == "")
+            finished.wait_until_only(surge)
+
+            running.hold()
+            drain = ("drain", KEPT[0], "--pod-selector=app=running", f"--timeout={LIMIT}")
+            self.node.spawn("drain", self.node.kubectl, "--kubeconfig", self.node.admin, *drain)
+            aborted.hold()
+            # If the rollback took over a minute, the newer scheduler would give the pod back itself.
+            self.k("apply", "-f", "-", stdin=REFUSE_UPDATES.format(pod=aborted.first, writers=self.schedulers()))
+            self.node.alive("drain")
+            self.roll_back(WITH_START_FIRST, earlier)
+
+            self.assertEqual(self.node.processes["drain"].wait(), 0)
+            self.assertNotIn(running.first, running.pods())
+            self.check_given_back(aborted)
+            logs = "\n".join(self.k("logs", "-n", NAMESPACE, name) for name in self.schedulers())
+            self.assertRegex(logs, f"pod given back.*{aborted.first}")
+
+    def check_a_rollback_without_start_first(self, earlier: str) -> None:
+        """This rollback takes away the permission to give pods back, so the manual asks for a command."""
+        with self.on_a_cordoned_node("aborted", "retried") as (aborted, retried):
+            aborted.hold()
+            surge = retried.hold()
+            self.roll_back(WITHOUT_START_FIRST, earlier)
+
+            self.assertEqual(retried.evict(), "")
+            retried.wait_until_only(surge)
+            plugin = EARLIER / "build/root/usr/bin/kubectl-stowage"
+            node.chart.command(plugin, "give-back", "-A", env={"KUBECONFIG": self.node.admin})
+            self.check_given_back(aborted)
 
     def test_pods_are_scheduled_throughout_and_no_member_restarts(self) -> None:
         spares = [name for name in self.node.nodes if name not in KEPT]
@@ -209,18 +301,24 @@ class Upgrade(installed.Installed):
         self.k("apply", "-f", "-", stdin=MANIFESTS)
         self.check_a_version(earlier, spares[0])
         members = self.members()
+        start_first = "--set=scheduler.config.startFirst.enabled=true"
+        self.h("upgrade", "stowage", EARLIER / "charts/stowage", "--reuse-values", start_first)
         self.check_the_warning(earlier)
 
         with concurrent.futures.ThreadPoolExecutor() as threads:
             probes = threads.submit(self.probe)
             try:
-                self.assertNotIn("WARNING", self.follow_the_manual("tag=$(cat build/image/tag)"))
+                self.assertNotIn("WARNING", self.follow_the_manual(command_of_the_manual("tag=$(cat build/image/tag)")))
                 self.check_a_version(self.tag, spares[1])
                 self.assertEqual(self.members(), members)
-                # As CHANGELOG.md advises. It makes a revision, past which the rollback must go.
-                self.change("upgrade", "--reset-then-reuse-values", "--set=scheduler.config.rebalancing.mode=DryRun")
-                self.follow_the_manual("helm history")
+                # This turns the webhook on. It makes a revision, past which the rollback must go.
+                self.follow_the_manual(command_of_the_manual("helm upgrade", "CHANGELOG.md"))
+                self.check_a_rollback_during_holds(earlier)
                 self.check_a_version(earlier, spares[2])
+                self.assertEqual(self.members(), members)
+                # With --reuse-values, the chart gets no defaults for its new values.
+                self.change("upgrade", "--reuse-values", "--set=scheduler.evictionWebhook.enabled=true")
+                self.check_a_rollback_without_start_first(earlier)
                 self.assertEqual(self.members(), members)
             finally:
                 self.stop.set()
@@ -229,7 +327,7 @@ class Upgrade(installed.Installed):
 
     def check_the_warning(self, earlier: str) -> None:
         """An upgrade without a new tag would keep the earlier image."""
-        # Until the next release is prepared, this chart has the same version as the earlier one.
+        # Between releases, this chart has the same version as the earlier one.
         folder = self.node.folder / "next"
         node.chart.command(self.helm, "package", node.chart.CHART, "--app-version=99.0.0", "--destination", folder)
         done = node.chart.command(
