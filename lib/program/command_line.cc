@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <utility>
 #include <vector>
@@ -121,10 +120,7 @@ std::optional<EarlyExit> parse(CLI::App& app, const std::string& program,
 
 CLI::Validator trueOrFalse() {
   return {[](const std::string& text) {
-            // What pflag takes (Go's strconv.ParseBool).
-            constexpr std::array<std::string_view, 12> kWords = {
-                "true", "True", "TRUE", "t", "T", "1", "false", "False", "FALSE", "f", "F", "0"};
-            const bool known = std::find(kWords.begin(), kWords.end(), text) != kWords.end();
+            const bool known = parseBool(text).has_value();
             return known ? std::string() : shown(text) + ": give true or false";
           },
           ""};

@@ -31,6 +31,16 @@ std::size_t findEquals(std::string_view argument) {
 
 }  // namespace
 
+std::optional<bool> parseBool(std::string_view text) {
+  for (const std::string_view word : {"true", "True", "TRUE", "t", "T", "1"}) {
+    if (text == word) return true;
+  }
+  for (const std::string_view word : {"false", "False", "FALSE", "f", "F", "0"}) {
+    if (text == word) return false;
+  }
+  return std::nullopt;
+}
+
 void takeLastValues(CLI::App& app) {
   for (CLI::Option* option : app.get_options()) {
     const bool is_list = option->get_items_expected_max() > 1;
@@ -62,7 +72,10 @@ base::Result<std::vector<std::string>> pflagArguments(const CLI::App& app, int a
     } else if (equals + 1 == typed.size()) {
       return base::fail(base::invalid(fmt::format("{} is empty; give true or false", typed)));
     } else {
-      arguments.push_back("--" + flag->get_lnames().front() + typed.substr(equals));
+      // CLI11 2.4 reads "True" and "t" as false in a flag with a callback.
+      std::string value = typed.substr(equals + 1);
+      if (const auto known = parseBool(value)) value = *known ? "true" : "false";
+      arguments.push_back("--" + flag->get_lnames().front() + "=" + value);
     }
   }
   return arguments;
