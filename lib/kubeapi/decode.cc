@@ -32,6 +32,9 @@ class Parser {
   base::Result<JsonElement> parse(std::string_view text, std::size_t spare) {
     if (text.empty()) return base::fail(base::invalid("no JSON"));
     if (text.size() > kMaxObject) return base::fail(base::invalid("object larger than 16 MiB"));
+    // Only newer versions of simdjson skip the mark, and the result must not depend on the version.
+    if (text.starts_with("\xef\xbb\xbf"))
+      return base::fail(base::invalid("JSON begins with a byte-order mark"));
     if (!parser_ || parser_->capacity() > kKeptBuffer) {
       parser_ = std::make_unique<simdjson::dom::parser>();
       if (const auto error =
