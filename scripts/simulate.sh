@@ -239,7 +239,7 @@ read_cluster() {
   [[ -s $work/in/cluster/autoscaler.json ]] || rm "$work/in/cluster/autoscaler.json"
   if ! save usage pods.metrics.k8s.io -A; then
     rm "$work/in/cluster/usage.json"
-    touch "$work/no-usage"
+    echo "note: the answer counts only requests. Usage needs metrics-server, and permission to list pods.metrics.k8s.io." >>"$work/notes"
   fi
 }
 
@@ -259,10 +259,6 @@ run_plugin() {
   if [[ -e $work/out/report.html ]]; then cat "$work/out/report.html" >"$report" || die "--html: cannot write $report"; fi
   cat "$work/out/stdout"
   cat "$work/out/stderr" "$work/notes" >&2
-  # Most answers say this themselves, but JSON does not.
-  if [[ -e $work/no-usage ]] && ! grep -q 'Only requests were counted' "$work/out/stdout"; then
-    say "note: the answer counts only requests. Usage needs metrics-server, and permission to list pods.metrics.k8s.io."
-  fi
   if grep -q 'kubectl stowage' "$work"/out/*; then
     say "note: \"kubectl stowage\" is the installed plugin. $GUIDE#other-commands explains how to run it with $engine."
   fi

@@ -22,15 +22,6 @@ from collections.abc import Callable
 INPUT = pathlib.Path("/stowage/in")
 OUTPUT = pathlib.Path("/stowage/out")
 CLUSTER = INPUT / "cluster"
-SAVE_USAGE = "add --from usage.json after saving it with: kubectl get pods.metrics.k8s.io -A -o json > usage.json"
-USAGE_NEEDS = "Usage needs metrics-server, and permission to list pods.metrics.k8s.io"
-# The script has already tried to save the usage, so the answer says once what is missing instead of asking for a file.
-USAGE_REPLACEMENTS = {
-    ", not usage: the files have no readable PodMetrics": f".\n{USAGE_NEEDS}",
-    ", because no usage was read from metrics-server": f".\n{USAGE_NEEDS}",
-    f"note: to count usage, {SAVE_USAGE}\n": "",
-    SAVE_USAGE: "this must work: kubectl get pods.metrics.k8s.io -A",  # The HTML report has the note in a list.
-}
 
 
 def restore_files() -> None:
@@ -47,9 +38,7 @@ def rewrite(file: pathlib.Path, replacements: dict[str, str], escape: Callable[[
         # The plugin may have wrapped the line at any space.
         pattern = r"\s+".join(map(re.escape, escape(old).split(" ")))
         content = escape(new).join(re.split(pattern, content))
-    # With --details, two parts of the answer say this.
-    before, first, rest = content.partition(f"Only requests were counted.\n{USAGE_NEEDS}.\n")
-    file.write_text(before + first + rest.replace(first, ""), errors="surrogateescape")
+    file.write_text(content, errors="surrogateescape")
 
 
 def main() -> None:
@@ -69,7 +58,7 @@ def main() -> None:
     # The user has neither the plugin nor the saved objects, so suggested commands must call the script again.
     replacements = {f" --from {CLUSTER}": "", str(CLUSTER): source, "kubectl stowage simulate": shlex.quote(script)}
     if CLUSTER.exists():
-        replacements |= USAGE_REPLACEMENTS
+        replacements |= {"add --from usage.json after saving it with:": "this must work:", " > usage.json": ""}
     is_json = (OUTPUT / "stdout").read_bytes().startswith(b"{")
     rewrite(OUTPUT / "stdout", replacements, lambda text: json.dumps(text)[1:-1] if is_json else text)
     rewrite(OUTPUT / "stderr", replacements, str)
