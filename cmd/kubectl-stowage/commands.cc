@@ -4,8 +4,10 @@
 #include <vector>
 
 #include "base/version.h"
+#include "cmd/kubectl-stowage/cluster_flags.h"
 #include "cmd/kubectl-stowage/connection_flags.h"
 #include "program/help_text.h"
+#include "shell/terminal.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -52,7 +54,6 @@ constexpr const char* kAboutOptions =
 std::vector<std::unique_ptr<Command>> allCommands() {
   std::vector<std::unique_ptr<Command>> commands;
 #define STOWAGE_COMMAND(function) commands.push_back(function());
-#include "cmd/kubectl-stowage/cluster_flags.h"
 #include "cmd/kubectl-stowage/commands.def"
 #undef STOWAGE_COMMAND
   return commands;
