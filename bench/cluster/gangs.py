@@ -19,14 +19,12 @@ from collections.abc import Callable
 from pathlib import Path
 
 import measure
-from run import Cluster
+from run import BATCHING, Cluster
 from sides import compare, is_bound, prepare_scheduler, watch_times
 from waiting import CONTROLPLANE, Api, Json, node, pod, tool
 
 SIDES = ["kube-scheduler", "kube-scheduler-batching", "stowage"]
 GATE = "--feature-gates=GenericWorkload=true"
-# kube-scheduler reuses the scores of identical pods only in a profile without default spread constraints.
-BATCHING = {"pluginConfig": [{"name": "PodTopologySpread", "args": {"defaultingType": "List"}}]}
 
 
 def is_unschedulable(member: Json) -> bool:

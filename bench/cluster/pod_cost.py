@@ -22,6 +22,8 @@ import measure
 import run
 
 NODES, WARM_UP, PODS, RATE = 1000, 100, 500, 50
+# Under callgrind, the scheduler may still be reading watch events long after its last binding.
+SETTLE_SECONDS = 300
 
 
 def context_switches(pid: int) -> int:
@@ -52,14 +54,14 @@ def per_pod(program: Path, workload: str, counter: Callable[[int], int]) -> floa
             pid = start()
             if load.until("drained", program.name)["done"] < waiting:
                 sys.exit(f"{program} has not bound all waiting pods")
-            measure.Process(pid).settled_cpu()
+            measure.Process(pid).settled_cpu(SETTLE_SECONDS)
             before = counter(pid)
             if not arrivals:
                 return before / waiting
             load.command("arrive")
             if load.until("arrived", program.name)["done"] < PODS:
                 sys.exit(f"{program} has not bound all pods")
-            measure.Process(pid).settled_cpu()
+            measure.Process(pid).settled_cpu(SETTLE_SECONDS)
             return (counter(pid) - before) / PODS
         finally:
             load.end()

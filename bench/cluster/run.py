@@ -9,7 +9,7 @@ more pods come at a fixed rate. The two schedulers take turns. Settings are envi
   PODS       pods that wait at the start (default 5000; preemption: half the nodes)
   WORKLOADS  of: plain spread anti-affinity mixed preemption (default: all)
   FILL       small pods that are on each node before (default 0)
-  SIDES      of: kube-scheduler stowage (default: both)
+  SIDES      of: kube-scheduler stowage (default: both); kube-scheduler-batching is a kube-scheduler that reuses scores
   BEFORE     an earlier build in kube-scheduler's place: a stowage-scheduler, or a git revision, which is built first
   REPEAT     runs of each scheduler (default 3); medians are printed
   RATE       pods per second that come later (default 100)
@@ -37,6 +37,8 @@ from harness import CONTROLPLANE, ROOT, ControlPlane  # noqa: E402
 SCHEDULER = ROOT / "build/release/cmd/scheduler/stowage-scheduler"
 LOAD = ROOT / "build/release/bench-load"
 WORKLOADS = ["plain", "spread", "anti-affinity", "mixed", "preemption"]
+# kube-scheduler reuses the scores of identical pods only in a profile without default spread constraints.
+BATCHING = {"pluginConfig": [{"name": "PodTopologySpread", "args": {"defaultingType": "List"}}]}
 
 
 class RunFailed(Exception):
@@ -77,9 +79,10 @@ class Settings:
         self.arrivals = int(env.get("ARRIVALS", str(10 * self.rate)))
         self.stall = int(env.get("STALL", "60"))
         self.out = Path(env.get("OUT", ROOT / "build/bench-cluster.json"))
-        unknown = set(self.sides) - {"kube-scheduler", "stowage"}
-        if unknown or not self.sides:
-            sys.exit(f"SIDES: kube-scheduler, stowage or both, not {' '.join(sorted(unknown))}")
+        self.sides.sort()  # The table expects Stowage last.
+        peers = [side for side in self.sides if side != "stowage"]
+        if not self.sides or peers not in ([], ["kube-scheduler"], ["kube-scheduler-batching"]):
+            sys.exit(f"SIDES: give stowage, one of kube-scheduler and kube-scheduler-batching, or both; not {' '.join(peers)}")
         if self.before and "SIDES" in env:
             sys.exit("BEFORE: compares two builds of Stowage; leave SIDES out")
         if self.before:
@@ -121,7 +124,7 @@ class Cluster:
             self.started.wait()
         self.plane.close()
 
-    def prepare(self, program):
+    def prepare(self, program, batching=False):
         """All that is no part of the measurement; gives the function that starts the scheduler and gives its id.
 
         `program`: a stowage-scheduler; None: kube-scheduler."""
@@ -133,7 +136,7 @@ class Cluster:
         identity = tool(CONTROLPLANE, "identity", self.dir / "cp", "system:kube-scheduler")
         # controlplane.sh gives it this identity for its own server's authentication, too.
         (self.dir / "cp/kube-scheduler.kubeconfig").write_text(Path(identity).read_text(encoding="utf-8"))
-        config.write_text(config_text(identity))
+        config.write_text(config_text(identity) + (f"profiles: [{json.dumps(BATCHING)}]\n" if batching else ""))
         return lambda: self.start_upstream(config)
 
     def start_stowage(self, program, config):
@@ -182,7 +185,7 @@ def run_once(scheduler, workload, nodes, settings, title):
         load = Load(cluster, name, workload, nodes, pods, arrivals, settings)
         try:
             load.until("ready", title)
-            start = cluster.prepare(program)
+            start = cluster.prepare(program, batching=scheduler == "kube-scheduler-batching")
             load.command("start")
             process = measure.Process(start())
             drained = load.until("drained", title)
