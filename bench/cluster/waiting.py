@@ -13,7 +13,6 @@ Settings are environment variables:
   ROUNDS     pods of `quiet` in each situation but the start (default 20)
   STARTS     starts of the scheduler (default 3)
   SCHEDULER  the program (default build/release/cmd/scheduler/stowage-scheduler)
-docs/background/benchmarks.md has the figures.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 // Many groups at once: the time until all are ready and until a change is acted on, the calls to
 // the API server, and the memory. Without changes, and after a restart, the operator writes nothing
 // and reads only through its watches. STOWAGE_GROUPS (default 20) groups of 3 x 3. The test prints
-// the times and checks none (docs/background/benchmarks.md has some).
+// the times and checks none.
 #include <gmock/gmock.h>
 
 #include <algorithm>
