@@ -9,6 +9,8 @@ data:
     tickTime=2000
     initLimit=10
     syncLimit=5
+    # A follower tries five times to connect to a new leader. At the default of 100 ms, it gives up before a busy leader listens.
+    leaderConnectDelayDuringRetryMs=500
     autopurge.purgeInterval=1
     standaloneEnabled=false
     reconfigEnabled=true

@@ -54,13 +54,29 @@ def subnets(pods: Iterable[dict]) -> str:
 
 
 @contextlib.contextmanager
-def dropping(hook: str, *matches: str) -> Iterator[None]:
-    table, rules = f"drop{next(TABLES)}", "".join(f"{match} drop; " for match in matches)
-    run("nft", f"table ip {table} {{ chain rules {{ type filter hook {hook} priority 0; {rules}}}; }}")
+def filtering(hook: str, rules: str, sets: str = "") -> Iterator[None]:
+    table = f"filter{next(TABLES)}"
+    run("nft", f"table ip {table} {{ {sets} chain rules {{ type filter hook {hook} priority 0; {rules}}}; }}")
     try:
         yield
     finally:
         run("nft", "delete", "table", "ip", table)
+
+
+def dropping(hook: str, *matches: str) -> contextlib.AbstractContextManager[None]:
+    return filtering(hook, "".join(f"{match} drop; " for match in matches))
+
+
+def opening_late(port: int, milliseconds: int) -> contextlib.AbstractContextManager[None]:
+    """Each pod refuses connections to the port for this long after another pod has first tried to connect."""
+    attempt = f"tcp dport {port} tcp flags == syn ip daddr"
+    return filtering(
+        "forward",
+        f"{attempt} != @tried add @tried {{ ip daddr }} add @closed {{ ip daddr }}; "
+        f"{attempt} @closed reject with tcp reset; ",
+        "set tried { type ipv4_addr; flags dynamic; }; "
+        f"set closed {{ type ipv4_addr; flags dynamic; timeout {milliseconds}ms; }};",
+    )
 
 
 def cut(*sides: list[dict]) -> contextlib.AbstractContextManager[None]:

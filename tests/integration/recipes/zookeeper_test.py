@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The ways in which only the ZooKeeper recipe chooses a seed, with real servers.
+"""How the ZooKeeper recipe chooses a seed and elects a leader, with real servers.
 
 tests/integration/recipes/zookeeper_test.py BUILD [unittest's arguments]
 """
@@ -10,6 +10,7 @@ import sys
 import unittest
 
 sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
+import network
 import volumes
 from api_server import wait_for
 from workloads import Group, create_all, open_cluster
@@ -45,6 +46,21 @@ class Zookeeper(unittest.TestCase):
                 lines = connection.line.get("/zookeeper/config")[0].decode().splitlines()
             voters = [line.split("=")[1].split(".")[0] for line in lines if "participant" in line]
             self.assertEqual(voters, [f"{group.name}-0-{ordinal}" for ordinal in range(3)])
+
+    def server_logs(self) -> str:
+        files = self.cluster.folder.glob(f"nodes/logs/{self.group.namespace}_*_zookeeper.log")
+        return "".join(file.read_text(errors="replace") for file in files)
+
+    def test_a_follower_waits_for_a_new_leader_that_opens_its_port_late(self) -> None:
+        leader = self.group.members()[0]["metadata"]
+        before = self.server_logs()
+        with network.opening_late(2888, milliseconds=1200):
+            self.cluster.kubectl("delete", "pod", leader["name"], "--namespace", self.group.namespace)
+            self.group.await_rest(without=frozenset([leader["uid"]]))
+        after = self.server_logs()
+        # Both messages are from ZooKeeper's class Learner.
+        self.assertGreater(after.count("tries=0"), before.count("tries=0"))
+        self.assertEqual(after.count("retries exceeded"), before.count("retries exceeded"))
 
     def test_a_second_group_in_the_namespace_starts_from_the_newest_copy(self) -> None:
         second = Group(self.cluster, "zookeeper", "staging")
