@@ -135,11 +135,19 @@ std::optional<int> headroom(const StatefulGroup& group) {
   const kubeapi::Condition* available =
       kubeapi::findCondition(group.status.conditions, "Available");
   if (available != nullptr && available->reason == "Forming") return std::nullopt;
+  const bool lacks_members =
+      available != nullptr &&
+      (available->reason == "QuorumLost" || available->reason == statefulgroup::kNotServing);
   std::optional<int> least;
   for (const auto& shard : group.status.shards) {
     if (!shard.available_voters) continue;
     const int needed = std::max(shard.min_healthy, statefulgroup::servingVoters(group.spec));
     const int spare = *shard.available_voters - needed;
+    // An added shard starts below its minimum. The condition says whether it has lost members.
+    const int established = group.status.established_shards;
+    const bool is_added =
+        established > 0 && shard.index >= established && shard.index < group.spec.shards;
+    if (is_added && spare < 0 && !lacks_members) continue;
     least = std::min(least.value_or(spare), spare);
   }
   return least;

@@ -8,6 +8,7 @@
 #include "statefulgroup/plan/plan_draft.h"
 #include "statefulgroup/quorum.h"
 #include "statefulgroup/status/group_status.h"
+#include "statefulgroup/status/needed_voters.h"
 
 namespace stowage::statefulgroup {
 
@@ -106,7 +107,7 @@ MinAvailableTimes::States minAvailableStates(const ObservedGroup& view,
   if (mode == GroupMode::kHibernated || mode == GroupMode::kStopping || !wasFormed(group))
     return states;
   for (const ShardView& shard : view.shards) {
-    if (!shard.wanted) continue;
+    if (!shard.wanted || isFormingShard(shard, view.observed)) continue;
     const auto status = std::find_if(shards.begin(), shards.end(), [&](const ShardStatus& one) {
       return one.index == shard.index;
     });

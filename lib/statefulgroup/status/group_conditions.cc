@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "statefulgroup/plan/roles.h"
+#include "statefulgroup/plan/shard_lifecycle.h"
 #include "statefulgroup/plan/spread.h"
 #include "statefulgroup/status/degradation.h"
 #include "statefulgroup/status/flights.h"
@@ -76,10 +77,24 @@ class Conditions {
     return on ? Finding{"True", reason_on, ""} : Finding{"False", reason_off, ""};
   }
 
+  [[nodiscard]] bool mustServe(const ShardView& shard) const {
+    return shard.wanted && !isFormingShard(shard, view_.observed);
+  }
+
+  // The last status shows whether an added shard has had a leader, or has already lost it.
+  [[nodiscard]] bool awaitsFirstLeader(const ShardView& shard) const {
+    if (!isNewShard(view_.observed, shard.index)) return false;
+    const bool had_leader = std::ranges::any_of(group_.status.shards, [&](const ShardStatus& one) {
+      return one.index == shard.index && !one.leader.empty();
+    });
+    const Condition* available = kubeapi::findCondition(group_.status.conditions, "Available");
+    return !had_leader && available != nullptr && available->status == "True";
+  }
+
   [[nodiscard]] std::vector<int> belowFloor() const {
     std::vector<int> shards;
     for (const ShardView& shard : view_.shards) {
-      if (shard.wanted && workingVoters(shard, view_) < neededVoters(shard, group_).healthy)
+      if (mustServe(shard) && workingVoters(shard, view_) < neededVoters(shard, group_).healthy)
         shards.push_back(shard.index);
     }
     return shards;
@@ -89,7 +104,7 @@ class Conditions {
   [[nodiscard]] std::vector<int> notServing() const {
     std::vector<int> shards;
     for (const ShardView& shard : view_.shards) {
-      if (shard.wanted && shard.availableVoters() < neededVoters(shard, group_).serving)
+      if (mustServe(shard) && shard.availableVoters() < neededVoters(shard, group_).serving)
         shards.push_back(shard.index);
     }
     return shards;
@@ -103,10 +118,12 @@ class Conditions {
     });
   }
 
-  [[nodiscard]] std::vector<int> leaderless(bool also_between_leaders) const {
+  [[nodiscard]] std::vector<int> leaderless(bool also_if_expected) const {
     std::vector<int> shards;
     for (const ShardView& shard : view_.shards) {
-      if (lacksLeader(shard, group_.spec) && (also_between_leaders || !isBetweenLeaders(shard)))
+      const bool is_expected =
+          !mustServe(shard) || isBetweenLeaders(shard) || awaitsFirstLeader(shard);
+      if (lacksLeader(shard, group_.spec) && (also_if_expected || !is_expected))
         shards.push_back(shard.index);
     }
     return shards;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "statefulgroup/plan/disruption.h"
+#include "statefulgroup/plan/shard_lifecycle.h"
 #include "statefulgroup/status/group_status.h"
 
 namespace stowage::statefulgroup {
@@ -32,6 +33,17 @@ NeededVoters neededVoters(const ShardView& shard, const kubeapi::StatefulGroup& 
     return {minAvailableVoters(shard, spec), servingVoters(spec)};
   return {floorOf(spec, voters),
           spec.consensus.type == ConsensusType::kQuorum ? quorumOf(voters) : 1};
+}
+
+bool isFormingShard(const ShardView& shard, const Observed& observed) {
+  if (!isNewShard(observed, shard.index) || !wasFormed(*observed.group)) return false;
+  const NeededVoters needed = neededVoters(shard, *observed.group);
+  return shard.availableVoters() < std::max(needed.healthy, needed.serving) &&
+         std::ranges::none_of(
+             shard.members,
+             [](const Member& member) {
+               return !member.available() && !member.revisions.served.empty();
+             });
 }
 
 }  // namespace stowage::statefulgroup

@@ -13,4 +13,8 @@ struct NeededVoters {
 
 NeededVoters neededVoters(const ShardView& shard, const kubeapi::StatefulGroup& group);
 
+// Returns whether the shard was added to a running group, and is still waiting for its first
+// quorum. That is no outage, unless a member fails that has already served.
+bool isFormingShard(const ShardView& shard, const Observed& observed);
+
 }  // namespace stowage::statefulgroup

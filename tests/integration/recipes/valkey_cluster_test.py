@@ -131,6 +131,16 @@ class GroupAlone(Trial):
         for shards in (4, 3, 5, 3):
             self.assert_no_loss(f"to {shards} shards", lambda shards=shards: self.group.set_shards(shards))
 
+    def test_a_new_shard_is_not_reported_as_an_outage(self) -> None:
+        def outages() -> set[str]:
+            events = self.cluster.get(f"/api/v1/namespaces/{self.group.namespace}/events")["items"]
+            return {one["metadata"]["name"] for one in events if one["reason"] in ("QuorumLost", "LeaderLost")}
+
+        before = outages()
+        self.group.set_shards(4)
+        self.assertEqual(outages(), before)
+        self.group.set_shards(3)
+
     def test_a_new_shard_gets_the_functions(self) -> None:
         library = "#!lua name=library\nserver.register_function('one', function() return 1 end)"
         for pod in primaries(self.group):

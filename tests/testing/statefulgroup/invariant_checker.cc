@@ -328,7 +328,10 @@ void InvariantChecker::judgeLeaders(const SimulatedCluster& cluster, const Json&
       led = led || (leads && readyCondition(other));
       switches = switches || !noteOn(other, "stowage.dev/switchover").empty();
     }
-    if (!led && (isTrue(group, "Ready") || (isTrue(group, "Available") && !switches)))
+    // An added shard may still wait for its first leader.
+    const int established = group.value("/status/establishedShards"_json_pointer, 0);
+    const bool is_added = established > 0 && std::stoi(shard) >= established;
+    if (!led && (isTrue(group, "Ready") || (isTrue(group, "Available") && !switches && !is_added)))
       violated("I15 shard " + shard + " has no leader, and the status does not say so");
   }
 }

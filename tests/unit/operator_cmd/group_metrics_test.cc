@@ -81,6 +81,26 @@ TEST(GroupMetrics, FollowCreatedAndDeletedGroups) {
   EXPECT_THAT(registry.render(), Not(HasSubstr("shop")));
 }
 
+TEST(GroupMetrics, AnAddedShardLacksHeadroomOnlyAfterALoss) {
+  auto group = std::make_shared<kubeapi::StatefulGroup>();
+  group->meta.ns = "shop";
+  group->meta.name = "db";
+  group->spec.shards = 2;
+  group->status.established_shards = 1;
+  group->status.shards = {{}, {}};
+  group->status.shards[0].available_voters = 3;
+  group->status.shards[1].available_voters = 0;
+  group->status.shards[1].index = 1;
+  for (auto& shard : group->status.shards) shard.min_healthy = 2;
+  serving::MetricsRegistry registry("test");
+  registry.collectSeries(groupMetricFamilies(), [&] { return groupMetrics({{group}, {}, {}}); });
+  const std::string headroom = R"(stowage_shard_headroom_min{group="db",namespace="shop"} )";
+  group->status.conditions = {{"Available", "True", "QuorumHeld", "", {}, 1}};
+  EXPECT_THAT(registry.render(), HasSubstr(headroom + "1\n"));
+  group->status.conditions = {{"Available", "False", "QuorumLost", "", {}, 1}};
+  EXPECT_THAT(registry.render(), HasSubstr(headroom + "-2\n"));
+}
+
 // Of a paused group nobody knows whether its template would be taken: no alert is to come of it.
 TEST(GroupMetrics, UnknownValuesAreAbsent) {
   auto group = std::make_shared<kubeapi::StatefulGroup>();
