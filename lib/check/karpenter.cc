@@ -13,6 +13,15 @@ namespace stowage::check {
 
 void checkKarpenterDrift(const CheckInput& input, const snapshot::Snapshot& snapshot,
                          std::vector<CheckFinding>& out) {
+  if (input.pools_without_grace.empty() && input.drifted_without_grace.empty()) return;
+  const simulation::EvictionApi evictions(snapshot.objects);
+  std::set<std::string> blocked;
+  for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
+    if (!evictions.dryRun(*pod).refusal.empty()) blocked.insert(pod->spec.node_name.str());
+  }
+  // Setting the period replaces all nodes of a pool, which is not worth it while nothing blocks.
+  if (blocked.empty()) return;
+
   if (!input.pools_without_grace.empty()) {
     CheckFinding finding{
         Severity::kNote, "karpenter",
@@ -30,13 +39,7 @@ void checkKarpenterDrift(const CheckInput& input, const snapshot::Snapshot& snap
               .text());
     out.push_back(std::move(finding));
   }
-  if (input.drifted_without_grace.empty()) return;
 
-  const simulation::EvictionApi evictions(snapshot.objects);
-  std::set<std::string> blocked;
-  for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
-    if (!evictions.dryRun(*pod).refusal.empty()) blocked.insert(pod->spec.node_name.str());
-  }
   std::vector<std::string> stuck = input.drifted_without_grace;
   std::erase_if(stuck, [&](const std::string& node) { return !blocked.contains(node); });
   if (stuck.empty()) return;

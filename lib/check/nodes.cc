@@ -7,6 +7,7 @@
 
 #include "check/rules.h"
 #include "conventions/autopilot.h"
+#include "conventions/opt_in.h"
 #include "explain/cluster_facts.h"
 #include "explain/object_text.h"
 #include "input/missing_input.h"
@@ -31,13 +32,21 @@ base::Symbol programOfScheduler(const kubeapi::Pod& pod) {
                                                             : pod.spec.scheduler_name;
 }
 
+// Routing leaves system pods with kube-scheduler on purpose, so they are no reason to split nodes.
+bool isUnroutedSystemPod(const kubeapi::Pod& pod) {
+  const kubeapi::Labels unlabelled;
+  return isDefaultScheduler(pod.spec.scheduler_name.view()) &&
+         !conventions::podOptsIn(conventions::routingLabel(), pod, &unlabelled, true);
+}
+
 void checkSharedNodes(const explain::ClusterFacts& facts, std::vector<CheckFinding>& out) {
   std::vector<std::string> shared;
   std::set<std::string> names;
   for (const explain::NodeFacts& node : facts.nodes()) {
     std::set<std::string> here;
     for (const kubeapi::PodPtr& pod : node.pods) {
-      if (!comesWithNode(*pod)) here.insert(programOfScheduler(*pod).str());
+      if (!comesWithNode(*pod) && !isUnroutedSystemPod(*pod))
+        here.insert(programOfScheduler(*pod).str());
     }
     if (here.size() < 2) continue;
     shared.push_back(node.node->meta.name.str());
@@ -49,8 +58,8 @@ void checkSharedNodes(const explain::ClusterFacts& facts, std::vector<CheckFindi
        fmt::format("{} {} pods of several schedulers ({}): {}",
                    explain::counted(shared.size(), "node"), shared.size() == 1 ? "has" : "have",
                    fmt::join(names, ", "), input::firstFewNames(shared)),
-       "if they assign the same free capacity at the same moment, the kubelet rejects "
-       "one pod; use taints or a nodeSelector to give each scheduler its own nodes"});
+       "Stowage lets other schedulers go first, so this usually needs no action. If kubelets "
+       "reject pods for lack of capacity, see docs/guides/two-schedulers.md"});
 }
 
 // DaemonSets are ignored, because they mostly claim devices for monitoring, or devices that nobody

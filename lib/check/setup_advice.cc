@@ -220,7 +220,8 @@ class SetupAdvisor {
       return;
     }
     setUnless(!current_.movesPods(), "scheduler.config.rebalancing.mode=Disabled");
-    note("setup-rebalancer", "with the command, the rebalancer moves no pods, because " + why,
+    note("setup-rebalancer",
+         "with the helm command below, the rebalancer moves no pods, because " + why,
          "only one program should move pods. docs/guides/savings.md has the settings for it");
   }
 

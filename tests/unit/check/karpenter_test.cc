@@ -5,8 +5,15 @@ namespace stowage::check {
 
 namespace {
 
-TEST_F(CheckTest, PatchesEachPoolWithoutAGracePeriod) {
+TEST_F(CheckTest, PatchesEachPoolWithoutAGracePeriodOnceABudgetBlocksAPod) {
   input_.pools_without_grace = {"a", "b;c"};
+  objects_.put(makePod("web").node("n1").build());
+  EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("terminationGracePeriod")));
+  auto budget = std::make_shared<kubeapi::PodDisruptionBudget>();
+  budget->meta.ns = "default";
+  budget->meta.name = budget->meta.uid = "all";
+  budget->selector = kubeapi::LabelSelector{};
+  objects_.put(std::shared_ptr<const kubeapi::PodDisruptionBudget>(budget));
   EXPECT_THAT(run().front().commands,
               ::testing::ElementsAre(HasSubstr("nodepool a --type=merge -p '{"),
                                      HasSubstr("nodepool 'b;c' ")));

@@ -36,6 +36,13 @@ TEST_F(CheckTest, TellsWhetherSeveralSchedulersOverfillNodes) {
   EXPECT_EQ(run().front().text, "the pods on n1 request 5 cpu, and it has 4");
 }
 
+TEST_F(CheckTest, SystemPodsDoNotMakeANodeShared) {
+  objects_.put(makeNode("n1").build());
+  objects_.put(makePod("web").node("n1").build());
+  objects_.put(makePod("dns").ns("kube-system").scheduler("default-scheduler").node("n1").build());
+  EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("several schedulers")));
+}
+
 TEST_F(CheckTest, TellsWhereSeveralSchedulersAllocateDevices) {
   const auto claiming = [](testing::PodBuilder pod) {
     pod.edit().spec.has_resource_claims = true;
