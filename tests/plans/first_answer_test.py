@@ -93,6 +93,15 @@ class Actions(PluginTest):
         self.assertRegex(shown[0], "start first.* needs Stowage installed")
         self.assertRegex(shown[1], "by draining.* works without Stowage")
 
+    def test_the_preview_agrees_with_its_headline(self):
+        text = self.call("simulate", "--consolidate", "--allow=start-first", "--from", SAMPLE, columns="")
+        table = text.partition("SAVES\n")[2].partition("\n\n")[0]
+        self.assertRegex(table, r"spot .* no list price")
+        total = sum(map(int, re.findall(r"(\d+) %", table)))
+        self.assertAlmostEqual(total, int(re.search(r"(\d+) %", text)[1]), delta=1)
+        self.assertIn("Unlike a drain, it chooses the new node of each pod", text)
+        self.assertIn("--allow headroom allows that", text)
+
     def test_json_has_all_actions_with_commands_that_work(self):
         self.save(nodes(labels=M5) + workload("web", SIX))
         answer = self.ask("simulate", "--instance-types", "m5.*")
@@ -152,6 +161,11 @@ class Actions(PluginTest):
         self.assertIn("this hour's load", self.text("--right-size"))
         self.save(nodes(labels={objects.NODE_POOL: "default"}) + web)
         self.assertRegex(self.text(), "Karpenter.* this hour's load.* WhenEmptyOrUnderutilized")
+
+    def test_the_outages_of_an_autoscaler_are_named_with_their_remedy(self):
+        self.save(workload("cluster-autoscaler", ["general-1", "general-2"], 0.01))
+        text = self.text("--from", SAMPLE)
+        self.assertIn("Without Stowage's eviction webhook, single replicas would then have outages", text)
 
 
 class Output(PluginTest):

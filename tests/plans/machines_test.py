@@ -114,6 +114,9 @@ class Machines(unittest.TestCase):
             ("m5n.xlarge", "m6i.xlarge,4,16", [bandwidth]),
             ("m5d.xlarge", "c5d.xlarge,4,8", [disk]),
             ("m5d.xlarge", "m5d.large,2,8", [bandwidth, disk]),
+            ("m6id.xlarge", "c6id.xlarge,4,8", []),
+            ("m6id.xlarge", "m6i.xlarge,4,16", ["has none"]),
+            ("Standard_D4ds_v5", "Standard_D4s_v5,4,16", ["has none"]),
             ("m5d.xlarge", "m6i.xlarge,4,16", ["has none"]),
             ("fast-4", "fast-2,2,8", [bandwidth, disk]),
             ("fast-4", "cheap-4,4,16", [cores, bandwidth, disk]),
@@ -124,6 +127,12 @@ class Machines(unittest.TestCase):
                 (pool,) = pools(items, "--instance-types", line.split(",")[0], prices=prices)
                 named = [loss for loss in (cores, bandwidth, disk, "has none") if loss in str(pool["warnings"])]
                 self.assertEqual(named, expected)
+
+    def test_a_named_type_that_cannot_be_compared_is_not_called_too_small(self):
+        items = clouds.pool("m5.xlarge", 2, IDLE)
+        for pattern in ("m7i-flex.*", "m7g.*"):
+            (pool,) = pools(items, "--instance-types", pattern)
+            self.assertIn("none of the allowed types can be compared", pool["reason"])
 
     def test_a_pool_that_only_shrinks_keeps_its_hardware(self):
         (pool,) = pools(retyped(clouds.pool("m5.xlarge", 6, IDLE), "m5d.xlarge"), "--instance-types=m5d.xlarge")

@@ -167,8 +167,9 @@ std::string howToSave(const planning::Action& action, const Answer& answer) {
 
 const char* installationSentence(const planning::Action& action) {
   if (!action.needs_stowage) return "This works without Stowage.";
-  return action.kind == ActionKind::kDrain ? "This needs Stowage installed, or manual rollouts."
-                                           : "This needs Stowage installed.";
+  return action.kind == ActionKind::kDrain
+             ? "This needs Stowage installed, or manual rollouts."
+             : "This needs Stowage installed (docs/guides/savings.md).";
 }
 
 const char* overloadWarning(const planning::NextStep& plan) {

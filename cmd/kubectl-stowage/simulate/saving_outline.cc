@@ -49,6 +49,13 @@ std::string shareOfWorkers(const planning::Capacity& nodes, const Saving& saving
   return shareText(amountForPolicy(nodes, saving.workers).shareOf(saving.workers));
 }
 
+std::string savingOfPool(const planning::Pool& pool, const Saving& saving, const PriceUnit& unit) {
+  if (saving.priced) return costText(pool.freed, saving, unit);
+  // The headline leaves such a pool out, so its share would not add up with the others.
+  if (pool.freed.listed_nodes == 0 && saving.freed.listed_nodes > 0) return "no list price";
+  return shareText(planning::amountOf(pool.freed).shareOf(saving.workers));
+}
+
 Section poolSection(const Saving& saving, const PriceUnit& unit) {
   const bool gpus = saving.workers.gpus > 0;
   Section section{"Savings by node pool", {}, {"Pool", "Type", "Nodes", "Removed", "Cores", "GiB"}};
@@ -64,9 +71,7 @@ Section poolSection(const Saving& saving, const PriceUnit& unit) {
            roundedAmount(pool.freed.cores),
            roundedAmount(pool.freed.memory_gib)};
     if (gpus) row.emplace_back(roundedAmount(pool.freed.gpus));
-    row.emplace_back(saving.priced
-                         ? costText(pool.freed, saving, unit)
-                         : shareText(planning::amountOf(pool.freed).shareOf(saving.workers)));
+    row.emplace_back(savingOfPool(pool, saving, unit));
   }
   std::map<Cause, std::size_t> non_workers;
   std::size_t empty = 0;

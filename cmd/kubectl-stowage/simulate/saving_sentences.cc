@@ -141,9 +141,12 @@ std::string autoscalerSentences(const Answer& answer) {
   const auto drain =
       std::ranges::find(actions, planning::Action::Kind::kDrain, &planning::Action::kind);
   if (drain == actions.end() || drain->risk > planning::Risk::kFailover) return text;
-  return fmt::format("{} It may save as much as the drains by itself {}{}.", text,
-                     autoscalerSettingFor(drain->plan, answer),
-                     drain->needs_stowage ? ". Single replicas would then have outages" : "");
+  return fmt::format(
+      "{} It may save as much as the drains by itself {}{}.", text,
+      autoscalerSettingFor(drain->plan, answer),
+      drain->needs_stowage
+          ? ". Without Stowage's eviction webhook, single replicas would then have outages"
+          : "");
 }
 
 }  // namespace
@@ -209,6 +212,8 @@ std::string rebalancerSentence(const Answer& answer) {
   if (answer.advice.autoscaler != planning::NodeAutoscaler::kNone)
     return fmt::format("{}. Leave it off, and let {} consolidate (docs/guides/savings.md).", text,
                        autoscalerName(answer.advice.autoscaler));
+  if (planning::savesMore(freed, saving.freed))
+    return text + ". Unlike a drain, it chooses the new node of each pod.";
   if (!obstacle || !planning::savesMore(saving.freed, freed)) return text + ".";
   return fmt::format(
       "{}. It does not empty {}{}: {}.", text, obstacle->node.view(),

@@ -39,7 +39,7 @@ SpreadRules spreadRulesOf(const scheduling::Profile& profile, const config::Rela
 std::string howToRelax(Cause cause, bool of_rebalancer) {
   const auto by = [&](std::string_view flag, std::string_view field) {
     return of_rebalancer ? fmt::format("; rebalancing.relax: [{}] allows that", field)
-                         : fmt::format("; --relax {} allows that", flag);
+                         : fmt::format("; --allow {} allows that", flag);
   };
   if (cause == Cause::kZones) return by("zones", "Zones");
   if (cause == Cause::kHeadroom) return by("headroom", "Headroom");

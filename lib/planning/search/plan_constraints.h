@@ -22,7 +22,7 @@ namespace stowage::planning {
 
 SpreadRules spreadRulesOf(const scheduling::Profile& profile, const config::Relaxed& relax,
                           bool of_rebalancer);
-// Returns a hint such as "; --relax zones allows that", or nothing if no setting helps.
+// Returns a hint such as "; --allow zones allows that", or nothing if no setting helps.
 std::string howToRelax(Cause cause, bool of_rebalancer);
 
 struct Refusal {

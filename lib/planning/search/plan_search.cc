@@ -347,8 +347,9 @@ std::vector<Blocker> PlanSearch::whyNodesStay(const CandidatePlan& plan) {
     simulator_.undo(*drain);
     blockers.push_back(
         {shortage ? Cause::kHeadroom : Cause::kNoRoom, layout_.nodes()[node].place.node, nullptr,
-         shortage ? headroom_.why(*shortage)
-                  : "no plan was found that empties it, too, and moves each pod only once"});
+         shortage
+             ? headroom_.why(*shortage)
+             : "the search found no way to empty this node as well without moving a pod twice"});
   }
   for (Blocker& blocker : blockers) blocker.why += howToRelax(blocker.cause, reserves_targets_);
   return blockers;

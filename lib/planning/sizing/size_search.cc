@@ -227,6 +227,11 @@ class SizeSearch {
       best_.reason =
           "many of its pods have no memory requests and their usage is unknown, so its memory is "
           "not reduced";
+    } else if (types.candidates.empty()) {
+      best_.reason =
+          "none of the allowed types can be compared with today's type. A type needs a price on "
+          "the same terms and the same architecture, and may share its cores only if today's type "
+          "does";
     } else if (!has_candidates) {
       best_.reason = "no comparable type that was allowed is large enough for its pods";
     } else if (!types.notes.empty()) {

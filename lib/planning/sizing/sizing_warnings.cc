@@ -69,11 +69,25 @@ std::vector<LossOfPod> lastingLossesOf(const kubeapi::Pod& pod,
   return dataLossesOf(with_data, objects);
 }
 
+// AWS and Azure add a "d" to the name of a family for the same machines with a local disk.
+std::string familyWithoutDisk(const conventions::MachineType& type) {
+  std::string family(type.family);
+  if (type.has(conventions::MachineType::kLocalDisk)) std::erase(family, 'd');
+  return family;
+}
+
+// On AWS, the series of a family have equal disks, apart from the compute series before c6.
+bool diskGrowsWithMemory(const conventions::MachineType& type) {
+  return type.cloud != conventions::Cloud::kAws ||
+         (type.generation < 6 && type.memory_gib < 3 * type.cpu);
+}
+
 // Compares types of different series.
 bool mayHaveSlowerCores(const conventions::MachineType& from, const conventions::MachineType& to) {
   if (to.generation != from.generation) return to.generation < from.generation;
   // Within a family, the series with the least memory, such as c5, often has the fastest cores.
-  return to.family != from.family || from.memory_gib < 3 * from.cpu;
+  return familyWithoutDisk(to) != familyWithoutDisk(from) ||
+         (from.memory_gib < 3 * from.cpu && to.memory_gib >= 3 * to.cpu);
 }
 
 // The search compares only vCPUs, memory and limits. This names what else may get worse.
@@ -87,7 +101,8 @@ std::optional<std::string> hardwareWarning(const NodePool& pool, const NodeType&
   const auto to = conventions::findMachineType(next.name);
   bool slower_cores = false;
   bool less_bandwidth = next.limit_factor < 1;
-  bool smaller_disk = less_bandwidth || next.size.memory_gib < today.size.memory_gib;
+  bool smaller_disk = less_bandwidth || (next.size.memory_gib < today.size.memory_gib &&
+                                         (!to || diskGrowsWithMemory(*to)));
   if (!next.name.empty() &&
       conventions::seriesOf(base::lowerCase(next.name)) != conventions::seriesOf(name)) {
     const bool changes_family = !from || !to || from->family != to->family;
@@ -97,8 +112,10 @@ std::optional<std::string> hardwareWarning(const NodePool& pool, const NodeType&
     smaller_disk |= changes_family;
   }
   std::vector<const char*> losses;
+  // The table ranks Google's series by their speed, which does not follow their age.
   if (slower_cores)
-    losses.push_back(from && to && to->generation < from->generation
+    losses.push_back(from && to && to->generation < from->generation &&
+                             to->cloud != conventions::Cloud::kGoogle
                          ? "slower cores of an older generation"
                          : "slower cores");
   if (less_bandwidth) losses.push_back("less network and storage bandwidth");
