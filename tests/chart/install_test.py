@@ -171,11 +171,11 @@ class Install(EvictionWebhook, Rebalancer, Routing, unittest.TestCase):
         self.assertIn("nodes", {e.get("objectRef", {}).get("resource") for e in asked}, "the audit policy leaves it out")
 
     def check_notes(self):
-        """The commands that helm tells people at the end, but for the one that ends all groups."""
+        """The commands that helm tells people at the end."""
         said = [line.strip() for line in self.h("get", "notes", "stowage", "--namespace", "stowage-system").stdout.splitlines()]
         answers = {}
         for line in said:
-            if line.startswith("kubectl ") and "NAMESPACE:ACCOUNT" not in line and not line.startswith("kubectl delete"):
+            if line.startswith("kubectl ") and "NAMESPACE:ACCOUNT" not in line:
                 words = shlex.split(line)[1:]
                 answers[words[0] + words[1]] = wait_for(line, lambda w=words: self.k(*w, check=False) or "--field-selector" in w)
         self.assertIn("hello created", answers["runhello"])

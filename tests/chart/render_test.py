@@ -256,7 +256,7 @@ class Notes(unittest.TestCase):
 
     def test_they_are_of_what_is_installed(self):
         first, waiting, groups = '"schedulerName":"stowage-scheduler"', "spec.schedulerName=stowage-scheduler,", "get statefulgroups --all-namespaces"
-        ended = "delete statefulgroups --all --all-namespaces"  # also those of other releases: not where this one has a namespace
+        ended = "docs/start/install.md#uninstall"
         roles, monitors, image = "No roles were created", "No ServiceMonitor was created", "docker.io/library/stowage:"
         for values, there in [
                 ("values", [first, waiting, "    schedulerName: stowage-scheduler\n", "helm test stowage --namespace one", groups, "leaves the groups running", ended, image]),
@@ -267,7 +267,7 @@ class Notes(unittest.TestCase):
                                                   "--clusterrole=stow-metrics-reader.stowage-elsewhere", first, groups, image]),
                 ("ci/second-release-values", ['"schedulerName":"stowage-batch"', "spec.schedulerName=stowage-batch,", image]),
                 ("ci/existing-configmap-values", ["ConfigMap my-scheduler-config names the profiles", first, groups, image]),
-                ("ci/operator-namespaced-values", [first, "get statefulgroups --namespace default", "delete statefulgroups --all --namespace default", image]),
+                ("ci/operator-namespaced-values", [first, "get statefulgroups --namespace default", ended, image]),
                 ("ci/own-accounts-values", [roles, first, groups, image]),
                 ("ci/monitoring-values", [monitors, "--clusterrole=stowage-metrics-reader.one", first, groups, image])]:
             text = self.notes(chart.CHART / f"{values}.yaml")
@@ -280,6 +280,9 @@ class Notes(unittest.TestCase):
             self.assertNotIn("<no value>", text)
             self.assertFalse([line for line in text.splitlines() if len(line) > 200])
 
+    def test_they_offer_no_command_that_deletes(self):
+        self.assertNotIn("kubectl delete", self.notes(os.devnull))
+
     def test_they_name_the_mode_of_the_rebalancer(self):
         values, mode = chart.CHART / "values.yaml", "scheduler.config.rebalancing.mode="
         self.assertNotIn("rebalancer", self.notes(values))
@@ -288,6 +291,7 @@ class Notes(unittest.TestCase):
                       self.notes(values, "--set", mode + "Enabled,scheduler.config.startFirst.enabled=true"))
 
     def test_they_say_whether_the_webhook_holds_evictions(self):
+        self.assertIn("is off.\nRun kubectl stowage check", self.notes(os.devnull))
         self.assertIn("The eviction webhook is on", self.notes(WEBHOOK[1]))
         self.assertIn("The eviction webhook holds no eviction", self.notes(WEBHOOK[1], "--set=scheduler.config.startFirst.enabled=false"))
 
