@@ -16,6 +16,11 @@ data:
     reconfigEnabled=true
     admin.enableServer=false
     4lw.commands.whitelist=conf,mntr,srvr
+  java.security: |
+    # A new pod has a new address, so Java must not cache names for long. After a failed lookup, ZooKeeper uses the old address.
+    # The system property sun.net.inetaddr.negative.ttl has no effect, because Java's own security file overrides it.
+    networkaddress.cache.ttl=1
+    networkaddress.cache.negative.ttl=1
   functions.sh: |
     # Queries of the members of this shard. The hooks of earlier releases use these functions, too.
     domain=$STOWAGE_PEERS_SERVICE.$STOWAGE_NAMESPACE.svc
@@ -248,9 +253,8 @@ data:
     rm -f /tmp/waiting /tmp/consent /tmp/reseed /data/bootstrap
 
     digest=$(printf 'super:%s' "$PASSWORD" | openssl sha1 -binary | base64)
-    # A new pod has a new address, so Java must not cache names for long.
     export SERVER_JVMFLAGS="-Dzookeeper.DigestAuthenticationProvider.superDigest=super:$digest
-      -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1 ${SERVER_JVMFLAGS:-}"
+      -Djava.security.properties=/recipe/java.security ${SERVER_JVMFLAGS:-}"
     bash /recipe/watch.sh $$ &
     exec zkServer.sh start-foreground /data/conf/zoo.cfg
   seeding.sh: |

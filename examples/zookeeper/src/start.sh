@@ -91,8 +91,7 @@ mv /data/conf/next.cfg /data/conf/zoo.cfg
 rm -f /tmp/waiting /tmp/consent /tmp/reseed /data/bootstrap
 
 digest=$(printf 'super:%s' "$PASSWORD" | openssl sha1 -binary | base64)
-# A new pod has a new address, so Java must not cache names for long.
 export SERVER_JVMFLAGS="-Dzookeeper.DigestAuthenticationProvider.superDigest=super:$digest
-  -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1 ${SERVER_JVMFLAGS:-}"
+  -Djava.security.properties=/recipe/java.security ${SERVER_JVMFLAGS:-}"
 bash /recipe/watch.sh $$ &
 exec zkServer.sh start-foreground /data/conf/zoo.cfg

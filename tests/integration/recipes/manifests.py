@@ -89,7 +89,7 @@ def static_zookeeper(pod: Object, name: str) -> None:
         until resolves_to_me "$(host_of "$STOWAGE_ORDINAL")"; do sleep 1; done
         echo "$my_id" > /data/myid
         { grep -v reconfigEnabled /recipe/zoo.cfg; entry 0; entry 1; entry 2; } > /tmp/zoo.cfg
-        export SERVER_JVMFLAGS="-Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1"
+        export SERVER_JVMFLAGS="-Djava.security.properties=/recipe/java.security"
         exec zkServer.sh start-foreground /tmp/zoo.cfg
     """
     pod["containers"][0]["command"] = ["bash", "-ec", script]

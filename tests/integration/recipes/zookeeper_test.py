@@ -6,6 +6,7 @@ tests/integration/recipes/zookeeper_test.py BUILD [unittest's arguments]
 
 import contextlib
 import pathlib
+import shlex
 import sys
 import unittest
 
@@ -50,6 +51,16 @@ class Zookeeper(unittest.TestCase):
     def server_logs(self) -> str:
         files = self.cluster.folder.glob(f"nodes/logs/{self.group.namespace}_*_zookeeper.log")
         return "".join(file.read_text(errors="replace") for file in files)
+
+    def test_java_soon_forgets_that_a_name_was_missing(self) -> None:
+        """Starts another JVM with the server's options, and reads the setting that takes effect."""
+        options = "$(grep -hsz ^-D /proc/[0-9]*/cmdline | grep -zv jmxremote | xargs -0)"
+        java = "$(grep -hszE '(^|/)java$' /proc/[0-9]*/cmdline | head -zn1 | xargs -0)"
+        script = shlex.quote(f"{java} {options} -XshowSettings:security:properties -version 2>&1")
+        settings = self.cluster.shell(
+            f"kubectl exec zookeeper-0-0 -n {self.group.namespace} -c zookeeper -- bash -c {script}"
+        )
+        self.assertIn("networkaddress.cache.negative.ttl=1", settings.split())
 
     def test_a_follower_waits_for_a_new_leader_that_opens_its_port_late(self) -> None:
         leader = self.group.members()[0]["metadata"]
