@@ -4,8 +4,8 @@
   timeline.py STATUS... -- COMMAND...
 
 STATUS prints the group as `kubectl stowage status GROUP -o json` does. It runs repeatedly after COMMAND, until
-all members are available at their revision. A number is an available member and its revision, counted in the order
-of their appearance. A dot is an unavailable member.
+all members are available at their revision. A number is an available member and its revision, as `history` numbers
+it before COMMAND. A dot is an unavailable member.
 """
 import json
 import subprocess
@@ -27,8 +27,8 @@ def is_settled(group):
 
 
 class Timeline:
-    def __init__(self):
-        self.numbers = {}
+    def __init__(self, history):
+        self.numbers = {entry["name"]: entry["revision"] for entry in history}
         self.begin = time.monotonic()
         self.last = None
         self.fewest = {}
@@ -67,7 +67,7 @@ def main():
     split = sys.argv.index("--")
     status, command = sys.argv[1:split], sys.argv[split + 1:]
     before = look(status)
-    timeline = Timeline()
+    timeline = Timeline(look(["history" if word == "status" else word for word in status]))
     timeline.show(before)
     subprocess.run(command, check=True)
     moved = False
