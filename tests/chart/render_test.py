@@ -280,7 +280,7 @@ class Notes(unittest.TestCase):
             self.assertNotIn("<no value>", text)
             self.assertFalse([line for line in text.splitlines() if len(line) > 200])
 
-    def test_they_offer_no_command_that_deletes(self):
+    def test_they_offer_no_command_that_deletes_groups(self):
         self.assertNotIn("kubectl delete", self.notes(os.devnull))
 
     def test_they_name_the_mode_of_the_rebalancer(self):
