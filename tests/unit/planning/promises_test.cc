@@ -96,7 +96,7 @@ class Plans : public ::testing::TestWithParam<bool> {
   }
   static auto namesRelaxation(const char* flag, const char* field) {
     return HasSubstr(GetParam() ? std::string("rebalancing.relax: [") + field + "]"
-                                : std::string("--relax ") + flag);
+                                : std::string("--allow ") + flag);
   }
 
   snapshot::Snapshot snapshot_;
