@@ -54,7 +54,7 @@ class Timeline:
 
     def summary(self):
         parts = [f"{serve} (minimum: {must})" for _, (serve, must) in sorted(self.fewest.items())]
-        print("  Fewest available members at any time, by shard: " + ", ".join(parts))
+        print("  Fewest available members seen, by shard: " + ", ".join(parts))
 
 
 def places(group):
