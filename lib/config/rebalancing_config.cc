@@ -148,7 +148,9 @@ void StartFirstConfig::read(ObjectReader& root) {
   reader.boolean("enabled", enabled);
   readPeriod(reader, "drainTimeout", drain_timeout);
   reader.integer("maxStartingPods", max_starting_pods, 1);
-  readPeriod(reader, "holdTimeout", hold_timeout);
+  base::Duration hold{};
+  readPeriod(reader, "holdTimeout", hold);
+  if (hold != base::Duration()) hold_timeout = hold;
   reader.finish();
 }
 
@@ -158,7 +160,7 @@ void StartFirstConfig::write(YamlWriter& out) const {
   out.duration(1, "drainTimeout", drain_timeout);
   out.value(1, "maxStartingPods", max_starting_pods);
   // Earlier releases of the kubectl plugin read this text, and refuse unknown fields.
-  if (hold_timeout != StartFirstConfig().hold_timeout) out.duration(1, "holdTimeout", hold_timeout);
+  if (hold_timeout) out.duration(1, "holdTimeout", *hold_timeout);
 }
 
 void HotNodesConfig::read(ObjectReader& root) {

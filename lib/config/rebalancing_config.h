@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,7 +59,7 @@ struct StartFirstConfig {
   bool enabled = false;
   base::Duration drain_timeout = std::chrono::hours(2);
   int max_starting_pods = 5;
-  base::Duration hold_timeout = std::chrono::seconds(90);
+  std::optional<base::Duration> hold_timeout = {};  // If unset, it depends on the evictor.
 
   void read(ObjectReader& root);
   void write(YamlWriter& out) const;

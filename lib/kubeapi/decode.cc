@@ -353,6 +353,7 @@ template class Decoder<ResourceClaimTemplate>;
 template class Decoder<Service>;
 template class Decoder<NetworkPolicy>;
 template class Decoder<HorizontalPodAutoscaler>;
+template class Decoder<NodeClaim>;
 template class Decoder<ReplicationController>;
 template class Decoder<ReplicaSet>;
 template class Decoder<StatefulSet>;

@@ -10,6 +10,7 @@
 #include "kubeapi/meta.h"
 #include "kubeapi/network_policy.h"
 #include "kubeapi/node.h"
+#include "kubeapi/node_claim.h"
 #include "kubeapi/owned_service.h"
 #include "kubeapi/pod.h"
 #include "kubeapi/pod_group.h"
@@ -49,6 +50,7 @@ void decodeInto(JsonReading& reading, JsonElement element, ResourceClaimTemplate
 void decodeInto(JsonReading& reading, JsonElement element, Service& out);
 void decodeInto(JsonReading& reading, JsonElement element, NetworkPolicy& out);
 void decodeInto(JsonReading& reading, JsonElement element, HorizontalPodAutoscaler& out);
+void decodeInto(JsonReading& reading, JsonElement element, NodeClaim& out);
 void decodeInto(JsonReading& reading, JsonElement element, ReplicationController& out);
 void decodeInto(JsonReading& reading, JsonElement element, ReplicaSet& out);
 void decodeInto(JsonReading& reading, JsonElement element, StatefulSet& out);

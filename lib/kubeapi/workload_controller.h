@@ -65,6 +65,8 @@ struct WorkloadController {
   Symbol node_name;          // of the template: its pods bypass the scheduler
   bool allows_surge = true;  // of a Deployment: neither Recreate nor a maxSurge of 0
   std::int32_t progress_deadline_seconds = 0;  // Only a Deployment has one.
+  // Its last attempt to create a pod failed because an admission webhook gave no answer.
+  bool admission_is_down = false;
 
   // Returns how many pods have been ready for minReadySeconds, according to the status. A Job has
   // neither minReadySeconds nor availableReplicas, so its ready pods count.

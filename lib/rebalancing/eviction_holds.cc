@@ -163,7 +163,8 @@ bool needsRelease(const MoveRules& rules, const kubeapi::PodPtr& pod) {
 
 // A pod that is still held when its spot node disappears would lose its graceful stop.
 base::WallTime holdDeadline(const MoveRules& rules, const kubeapi::Pod& pod, base::WallTime since) {
-  const base::WallTime deadline = since + rules.config().start_first.hold_timeout;
+  const base::WallTime deadline =
+      since + rules.config().start_first.hold_timeout.value_or(std::chrono::seconds(90));
   const kubeapi::NodePtr node = rules.node(pod.spec.node_name);
   const auto notice = conventions::spotNoticeOf(*node);
   if (!notice) return deadline;

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "kubeapi/autoscaler.h"
 #include "kubeapi/network_policy.h"
+#include "kubeapi/node_claim.h"
 #include "kubeapi/scheduler_features.h"
 #include "scheduling/framework/profile.h"
 #include "scheduling/report/scheduler_state.h"
@@ -28,6 +29,8 @@ struct Snapshot {
   Controllers controllers;                                   // read only for questions about moves
   ObjectList<kubeapi::NetworkPolicy> network_policies;       // likewise
   ObjectList<kubeapi::HorizontalPodAutoscaler> autoscalers;  // likewise
+  // Only the scheduler reads these, for its eviction webhook.
+  std::vector<kubeapi::NodeClaimPtr> node_claims;
   // Which of Services, budgets and NetworkPolicies could not be read: "services"; empty: none.
   std::string unread_selectors;
   // The features of the API server's version. Files name no version, so they get the default one.

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cstdint>
+#include <map>
 
 #include "kubeapi/decoders.h"
 
@@ -187,6 +188,28 @@ bool readNeedsField(JsonReading& reading, std::string_view key, JsonElement valu
   return true;
 }
 
+void findReadOnlyHostPaths(JsonElement spec, std::vector<LocalVolume>& volumes) {
+  if (std::ranges::none_of(volumes, &LocalVolume::host_path)) return;
+  std::map<std::string_view, bool> is_read_only;
+  for (const char* list : {"containers", "initContainers"}) {
+    simdjson::dom::array containers;
+    if (spec[list].get(containers) != simdjson::SUCCESS) continue;
+    for (const JsonElement container : containers) {
+      simdjson::dom::array mounts;
+      if (container["volumeMounts"].get(mounts) != simdjson::SUCCESS) continue;
+      for (const JsonElement mount : mounts) {
+        std::string_view name;
+        if (mount["name"].get(name) != simdjson::SUCCESS) continue;
+        bool flag = false;
+        is_read_only.try_emplace(name, true).first->second &=
+            mount["readOnly"].get(flag) == simdjson::SUCCESS && flag;
+      }
+    }
+  }
+  for (LocalVolume& volume : volumes)
+    volume.socket_or_read_only |= volume.host_path && is_read_only[volume.name.view()];
+}
+
 }  // namespace
 
 void readPodSpec(JsonReading& reading, JsonElement element, PodSpec& out) {
@@ -214,6 +237,7 @@ void readPodSpec(JsonReading& reading, JsonElement element, PodSpec& out) {
       out.other_required_features |= featuresOfPodField(key, value);
     }
   });
+  findReadOnlyHostPaths(element, out.local_volumes);
 }
 
 }  // namespace stowage::kubeapi

@@ -60,11 +60,19 @@ void readSource(JsonReading& reading, JsonElement element, const VolumeSource& s
   }
 }
 
+bool isSocket(JsonElement host_path) {
+  std::string_view text;
+  return (host_path["type"].get(text) == simdjson::SUCCESS && text == "Socket") ||
+         (host_path["path"].get(text) == simdjson::SUCCESS &&
+          (text.ends_with(".sock") || text.ends_with(".socket")));
+}
+
 void readVolume(JsonReading& reading, JsonElement element, PodSpec& out) {
   PodVolume volume;
   bool matters = false;
   bool empty_dir = false;
   bool host_path = false;
+  bool socket = false;
   Symbol medium;
   readObject(reading, element, [&](std::string_view key, JsonElement value) {
     if (key == "name") {
@@ -80,14 +88,15 @@ void readVolume(JsonReading& reading, JsonElement element, PodSpec& out) {
       readObject(reading, value, [&](std::string_view name, JsonElement field) {
         if (name == "medium") readValue(reading, field, medium);
       });
-    } else {
-      host_path |= key == "hostPath";
+    } else if (key == "hostPath") {
+      host_path = true;
+      socket = isSocket(value);
     }
   });
   if (matters) {
     out.volumes.push_back(std::move(volume));
   } else if (empty_dir || host_path) {
-    out.local_volumes.push_back({volume.name, host_path, medium.view() == "Memory"});
+    out.local_volumes.push_back({volume.name, host_path, medium.view() == "Memory", socket});
   }
 }
 

@@ -208,8 +208,16 @@ void readJobStatusField(JsonReading& reading, std::string_view key, JsonElement 
   }
 }
 
+bool saysAdmissionIsDown(JsonReading& reading, JsonElement element) {
+  std::vector<Condition> conditions;
+  readConditions(reading, element, conditions);
+  const Condition* failure = findCondition(conditions, "ReplicaFailure");
+  return failure != nullptr && failure->message.find("failed calling webhook") != std::string::npos;
+}
+
 void readControllerStatus(JsonReading& reading, JsonElement element, WorkloadController& out) {
   readObject(reading, element, [&](std::string_view key, JsonElement value) {
+    if (key == "conditions") out.admission_is_down = saysAdmissionIsDown(reading, value);
     if (key == "observedGeneration") {
       readValue(reading, value, out.observed_generation);
     } else if (key == "readyReplicas" || key == "ready") {
