@@ -74,6 +74,8 @@ void readNodeSelectorTerm(JsonReading& reading, JsonElement element, NodeSelecto
 void readTaint(JsonReading& reading, JsonElement element, Taint& out);
 void readToleration(JsonReading& reading, JsonElement element, Toleration& out);
 void readPodSpec(JsonReading& reading, JsonElement element, PodSpec& out);
+// Reads the spec of a pod template, with limits in place of absent requests.
+void readTemplateSpec(JsonReading& reading, JsonElement element, PodSpec& out);
 // These return the features that one field requires of the node (declared_features.h).
 std::uint32_t featuresOfPodField(std::string_view key, JsonElement value);
 std::uint32_t featuresOfContainerField(std::string_view key, JsonElement value);

@@ -33,6 +33,9 @@ bool isKeptAnnotation(std::string_view key) {
                                        kPreferNoEviction,
                                        kRemovalDisabled,
                                        kJobIndexFailureCount,
+                                       kDeploymentRevision,
+                                       kDesiredReplicas,
+                                       kReplicasWithSurge,
                                        kPodDeletionCost};
   return std::find(kKeys.begin(), kKeys.end(), key) != kKeys.end();
 }

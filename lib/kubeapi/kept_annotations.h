@@ -33,6 +33,10 @@ inline constexpr std::string_view kVolcanoGroup = "scheduling.k8s.io/group-name"
 inline constexpr std::string_view kJobIndexFailureCount =
     "batch.kubernetes.io/job-index-failure-count";
 inline constexpr std::string_view kPodDeletionCost = "controller.kubernetes.io/pod-deletion-cost";
+// A Deployment writes these on its ReplicaSets. The maximum includes the surge.
+inline constexpr std::string_view kDeploymentRevision = "deployment.kubernetes.io/revision";
+inline constexpr std::string_view kDesiredReplicas = "deployment.kubernetes.io/desired-replicas";
+inline constexpr std::string_view kReplicasWithSurge = "deployment.kubernetes.io/max-replicas";
 inline constexpr std::string_view kOwnPrefix = "stowage.dev/";
 inline constexpr std::string_view kKoordinatorGangPrefix = "gang.scheduling.koordinator.sh/";
 

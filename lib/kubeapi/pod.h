@@ -162,6 +162,7 @@ struct PodSpec {
   // The node features (a FeatureSet) required by fields that this struct omits. See
   // requiredFeatures().
   std::uint32_t other_required_features = 0;
+  bool runs_to_completion = false;  // Its restartPolicy is Never or OnFailure.
 };
 
 struct PodStatus {

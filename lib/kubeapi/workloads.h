@@ -1,11 +1,14 @@
 // Service, ReplicationController, ReplicaSet and StatefulSet, as far as they tell which pods are
-// siblings: by their selectors. Decoded once, shared, never changed.
+// siblings, and where their next pods must run. Decoded once, shared, never changed.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "kubeapi/meta.h"
+#include "kubeapi/pod.h"
 #include "kubeapi/selectors.h"
 
 namespace stowage::kubeapi {
@@ -22,15 +25,26 @@ struct ReplicationController {
 };
 using ReplicationControllerPtr = std::shared_ptr<const ReplicationController>;
 
+// The pods that a ReplicaSet or StatefulSet creates.
+struct PodTemplate {
+  // It has only the requests, volumes and required nodes. To save memory, it is null unless the
+  // pods have claims or select nodes.
+  PodPtr pod = {};
+  std::int32_t replicas = 1;
+  std::vector<Symbol> claim_templates = {};  // The names of the volumeClaimTemplates.
+};
+
 struct ReplicaSet {
   ObjectMeta meta;
   std::optional<LabelSelector> selector;
+  PodTemplate pods = {};
 };
 using ReplicaSetPtr = std::shared_ptr<const ReplicaSet>;
 
 struct StatefulSet {
   ObjectMeta meta;
   std::optional<LabelSelector> selector;
+  PodTemplate pods = {};
 };
 using StatefulSetPtr = std::shared_ptr<const StatefulSet>;
 

@@ -35,7 +35,7 @@ enum class NeededFor : std::uint8_t {
   kScheduling,        // Waits until the list has arrived.
   kPreemption,        // Waits for the list or for the first error of any kind.
   kVolumes,           // Waits for the list or for a refusal (403, 404).
-  kDefaultSpreading,  // Waits like kVolumes. Watched only if a profile spreads pods by default.
+  kDefaultSpreading,  // Waits like kVolumes. Watched only for Packing or default spreading.
   kPodGroups,         // optional
   kDevices,           // optional
 };

@@ -210,6 +210,17 @@ void findReadOnlyHostPaths(JsonElement spec, std::vector<LocalVolume>& volumes) 
     volume.socket_or_read_only |= volume.host_path && is_read_only[volume.name.view()];
 }
 
+// The API server does this for a pod, but not for a template.
+void defaultRequestsToLimits(std::vector<Container>& containers) {
+  for (Container& container : containers) {
+    for (const auto& limit : container.limits) {
+      if (findResource(container.requests, limit.first) == nullptr)
+        container.requests.push_back(limit);
+    }
+    std::ranges::sort(container.requests, {}, [](const auto& each) { return each.first.view(); });
+  }
+}
+
 }  // namespace
 
 void readPodSpec(JsonReading& reading, JsonElement element, PodSpec& out) {
@@ -224,6 +235,9 @@ void readPodSpec(JsonReading& reading, JsonElement element, PodSpec& out) {
       readValue(reading, value, out.priority);
     } else if (key == "preemptionPolicy") {
       if (const auto text = readText(reading, value)) out.preempt_never = *text == "Never";
+    } else if (key == "restartPolicy") {
+      const auto text = readText(reading, value);
+      out.runs_to_completion = text == "Never" || text == "OnFailure";
     } else if (key == "terminationGracePeriodSeconds") {
       readValue(reading, value, out.termination_grace_seconds);
     } else if (key == "hostNetwork") {
@@ -238,6 +252,14 @@ void readPodSpec(JsonReading& reading, JsonElement element, PodSpec& out) {
     }
   });
   findReadOnlyHostPaths(element, out.local_volumes);
+}
+
+void readTemplateSpec(JsonReading& reading, JsonElement element, PodSpec& out) {
+  readObject(reading, element, [&](std::string_view key, JsonElement value) {
+    if (key == "spec") readPodSpec(reading, value, out);
+  });
+  defaultRequestsToLimits(out.containers);
+  defaultRequestsToLimits(out.init_containers);
 }
 
 }  // namespace stowage::kubeapi

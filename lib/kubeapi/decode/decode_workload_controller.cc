@@ -41,28 +41,13 @@ struct GroupSize {
   }
 };
 
-// The API server does this for a pod, but not for a template.
-void defaultRequestsToLimits(std::vector<Container>& containers) {
-  for (Container& container : containers) {
-    for (const auto& limit : container.limits) {
-      if (findResource(container.requests, limit.first) == nullptr)
-        container.requests.push_back(limit);
-    }
-    std::ranges::sort(container.requests, {}, [](const auto& each) { return each.first.view(); });
-  }
-}
-
 void readPodTemplate(JsonReading& reading, JsonElement element, WorkloadController& out) {
   PodSpec spec;
-  readObject(reading, element, [&](std::string_view key, JsonElement value) {
-    if (key == "spec") readPodSpec(reading, value, spec);
-  });
+  readTemplateSpec(reading, element, spec);
   out.node_name = spec.node_name;
   out.containers = std::move(spec.containers);
   out.init_containers = std::move(spec.init_containers);
   out.pod_requests = std::move(spec.pod_requests);
-  defaultRequestsToLimits(out.containers);
-  defaultRequestsToLimits(out.init_containers);
 }
 
 void readFailureRule(JsonReading& reading, JsonElement element, PodFailureRule& out) {

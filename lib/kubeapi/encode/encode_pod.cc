@@ -211,6 +211,7 @@ void encode(const Pod& object, JsonOut& out) {
     out.number("priority", spec.priority);
     out.text("priorityClassName", spec.priority_class.view());
     if (spec.preempt_never) out.text("preemptionPolicy", "Never");
+    if (spec.runs_to_completion) out.text("restartPolicy", "Never");
     out.flag("hostNetwork", spec.host_network);
     if (spec.own_users) out.flagAlways("hostUsers", false);
     out.texts("stowage.dev/requiredFeatures", featureList(spec.other_required_features));

@@ -31,6 +31,18 @@ void encodeSelected(const T& object, JsonOut& out, const Write& write_selector) 
   out.object("spec", write_selector);
 }
 
+template <typename Set>
+void encodeSet(const Set& set, JsonOut& out) {
+  encodeSelected(set, out, [&] {
+    encodeSelector("selector", set.selector, out);
+    if (set.pods.replicas != 1) out.numberAlways("replicas", set.pods.replicas);
+    if (set.pods.pod != nullptr) out.present("template", [&] { encode(*set.pods.pod, out); });
+    out.objects("volumeClaimTemplates", set.pods.claim_templates, [&](const Symbol& name) {
+      out.present("metadata", [&] { out.text("name", name.view()); });
+    });
+  });
+}
+
 }  // namespace
 
 std::string_view nameOf(TaintEffect effect) {
@@ -190,12 +202,8 @@ void encode(const ReplicationController& object, JsonOut& out) {
   encodeSelected(object, out, [&] { encodeLabels("selector", object.selector, out); });
 }
 
-void encode(const ReplicaSet& object, JsonOut& out) {
-  encodeSelected(object, out, [&] { encodeSelector("selector", object.selector, out); });
-}
+void encode(const ReplicaSet& object, JsonOut& out) { encodeSet(object, out); }
 
-void encode(const StatefulSet& object, JsonOut& out) {
-  encodeSelected(object, out, [&] { encodeSelector("selector", object.selector, out); });
-}
+void encode(const StatefulSet& object, JsonOut& out) { encodeSet(object, out); }
 
 }  // namespace stowage::kubeapi

@@ -27,6 +27,7 @@ struct SchedulerMemory {
   std::vector<Symbol> tried;
   std::vector<kubeapi::PodPtr> reserved;  // deleted pods whose node is kept for their successor
   AvoidedByAll avoided_by_all;
+  std::vector<kubeapi::PodPtr> departed;  // Deleted pods that can return only to their node.
 };
 
 struct SchedulerState {
@@ -43,7 +44,7 @@ struct Context;
 // Takes time linear in the cluster's size. A pod is copied only if the API server does not show its
 // node or nomination yet.
 SchedulerState saveState(Context& context);
-// Fills in only `failures` and `avoided_by_all`.
+// Fills in only what plans need: `failures`, `avoided_by_all` and `departed`.
 SchedulerMemory saveAvoidedNodes(const Context& context);
 // Call it after all objects have been handled.
 void restoreMemory(Context& context, const SchedulerMemory& memory);
