@@ -16,6 +16,7 @@ struct NodePool {
   int gpus = 0;
   bool labelled = false;  // has the label that some workloads select
   int max_pods = 110;
+  const char* name = "special";  // The value of that label.
 };
 
 // What happens when the cluster has reached its load.
@@ -38,11 +39,12 @@ struct Family {
   double without_requests = 0;
   double soft_spreading = 0;   // over zones and nodes, with ScheduleAnyway
   double anti_affinity = 0;    // required, by node
-  double selecting = 0;        // the labelled pool
+  double selecting = 0;        // one of the labelled pools
   double other_scheduler = 0;  // placed by kube-scheduler's default profile
   bool special_last = false;   // pods that need GPUs or select the pool come after all others
   int large_pods_last = 0;     // each needs three quarters of a largest node
   bool restart = false;        // of the scheduler, in the middle
+  std::size_t zones = 3;
 };
 
 std::span<const Family> families();

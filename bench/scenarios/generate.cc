@@ -101,6 +101,14 @@ class Generator {
     return draw < 0.7 ? Kind::kDeployment : draw < 0.8 ? Kind::kStatefulSet : Kind::kJob;
   }
 
+  std::string_view anyLabelledPool() {
+    std::vector<std::string_view> names;
+    for (const NodePool& pool : family_.pools) {
+      if (pool.labelled && std::ranges::count(names, pool.name) == 0) names.emplace_back(pool.name);
+    }
+    return names.at(names.size() == 1 ? 0 : rng_.below(names.size()));
+  }
+
   void addPlainWorkload() {
     Size requests;
     if (!chance(family_.without_requests)) {
@@ -114,7 +122,7 @@ class Generator {
     kubeapi::Pod& pod = add(kind, requests, apart ? std::min(replicas, 6) : replicas);
     if (apart) keepApart(pod);
     if (kind != Kind::kJob && chance(family_.soft_spreading)) spreadSoftly(pod);
-    if (chance(family_.selecting)) selectLabelledPool(pod);
+    if (chance(family_.selecting)) pod.spec.node_selector.set(kPoolLabel, anyLabelledPool());
     if (chance(family_.other_scheduler)) pod.spec.scheduler_name = kOtherScheduler;
   }
 

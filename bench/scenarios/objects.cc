@@ -9,10 +9,6 @@ namespace {
 
 using kubeapi::Quantity;
 
-constexpr const char* kHostname = "kubernetes.io/hostname";
-constexpr const char* kZone = "topology.kubernetes.io/zone";
-constexpr const char* kPoolLabel = "example.com/pool";
-constexpr std::size_t kZones = 3;
 // A network plugin, a log collector and a node exporter.
 constexpr std::array<Size, 3> kAgents = {{{0.1, 0.125}, {0.1, 0.25}, {0.05, 0.0625}}};
 
@@ -52,10 +48,10 @@ void addNode(Scenario& scenario, const Family& family, const NodePool& pool) {
   node->meta.name = node->meta.uid = "node-" + std::to_string(number);
   node->meta.labels.set("kubernetes.io/os", "linux");
   node->meta.labels.set(kHostname, node->meta.name);
-  node->meta.labels.set(kZone, "zone-" + std::to_string(number % kZones));
+  node->meta.labels.set(kZone, "zone-" + std::to_string(number % family.zones));
   node->meta.labels.set("node.kubernetes.io/instance-type",
                         std::to_string(pool.cores) + "x" + std::to_string(pool.gib));
-  if (pool.labelled) node->meta.labels.set(kPoolLabel, "special");
+  if (pool.labelled) node->meta.labels.set(kPoolLabel, pool.name);
   const Size capacity{1.0 * pool.cores, 1.0 * pool.gib, 1.0 * pool.gpus};
   // About what the managed services of the large clouds reserve for the system.
   Size usable{capacity.cores * 0.9975 - 0.065, capacity.gib * 0.96 - 0.5, capacity.gpus};
@@ -97,6 +93,14 @@ void keepApart(kubeapi::Pod& pod) {
   term.label_selector = siblingsOf(pod);
 }
 
-void selectLabelledPool(kubeapi::Pod& pod) { pod.spec.node_selector.set(kPoolLabel, "special"); }
+void keepBeside(kubeapi::Pod& pod, const kubeapi::Pod& other) {
+  kubeapi::PodAffinityTerm& term = pod.spec.affinity.pod_affinity.required.emplace_back();
+  term.topology_key = kHostname;
+  term.label_selector = siblingsOf(other);
+}
+
+void setRequests(kubeapi::Pod& pod, const Size& requests) {
+  pod.spec.containers.front().requests = resourcesOf(requests);
+}
 
 }  // namespace stowage::scenarios

@@ -7,6 +7,10 @@
 
 namespace stowage::scenarios {
 
+inline constexpr const char* kHostname = "kubernetes.io/hostname";
+inline constexpr const char* kZone = "topology.kubernetes.io/zone";
+inline constexpr const char* kPoolLabel = "example.com/pool";
+
 // Adds the node of a pool, and the pods of its DaemonSets.
 void addNode(Scenario& scenario, const Family& family, const NodePool& pool);
 
@@ -14,6 +18,8 @@ void addNode(Scenario& scenario, const Family& family, const NodePool& pool);
 kubeapi::Pod podTemplate(const std::string& name, const Size& requests);
 void spreadSoftly(kubeapi::Pod& pod);
 void keepApart(kubeapi::Pod& pod);
-void selectLabelledPool(kubeapi::Pod& pod);
+// Requires a node that runs a pod of the other template.
+void keepBeside(kubeapi::Pod& pod, const kubeapi::Pod& other);
+void setRequests(kubeapi::Pod& pod, const Size& requests);
 
 }  // namespace stowage::scenarios

@@ -25,6 +25,10 @@ struct Outcome {
   void add(const Outcome& other, double times);
 };
 
+class Player;
+// Returns the outcome at this moment.
+Outcome measure(const Player& player);
+
 // `profile` places the pods of kOurScheduler, whatever its name is. `last`, unless null, gets the
 // cluster as it is in the end.
 Outcome play(const Scenario& scenario, const scheduling::Profile& profile,

@@ -37,16 +37,38 @@ struct Scenario {
     Size usable;  // without what the system reserves and the DaemonSets request
   };
   struct Workload {
-    enum class Kind : std::uint8_t { kDeployment, kStatefulSet, kJob };
+    enum class Kind : std::uint8_t {
+      kDeployment,
+      kStatefulSet,
+      kJob,
+      kOperator,       // An operator's own kind owns the pods.
+      kSetPerReplica,  // Each replica has a StatefulSet of its own.
+      kBarePods,       // The pods have no owner, and the user recreates them.
+      kDaemonSet,
+    };
+    enum class Storage : std::uint8_t { kNone, kLocal, kZonal };
     Kind kind = Kind::kDeployment;
     kubeapi::Pod pod;  // its template; the name is the workload's
     Size requests;
+    Storage storage = Storage::kNone;  // Each replica has a claim, but a Deployment has only one.
+    bool has_service = false;
+    bool surges = true;  // It is false for a Deployment with the strategy Recreate.
   };
   struct Step {
-    enum class Kind : std::uint8_t { kScale, kRollOut, kRestart, kMeasure };
+    enum class Kind : std::uint8_t {
+      kScale,  // This also creates, stops and starts a workload.
+      kRollOut,
+      kRollOutAll,
+      kGrow,   // The workload rolls out with a quarter more requests.
+      kDrain,  // The node is uncordoned once its pods have been replaced.
+      kLoseNode,
+      kRestart,  // The scheduler restarts.
+      kMeasure,
+    };
     Kind kind = Kind::kScale;
     std::size_t workload = 0;
     int replicas = 0;  // of kScale
+    std::size_t node = 0;
   };
 
   std::vector<Node> nodes;
