@@ -148,7 +148,7 @@ VALUES = [
     ("scheduler.rbac.preemption", True, "Permission to preempt: delete pods, read PodDisruptionBudgets"),
     ("scheduler.rbac.volumes", True, "Permissions for pods with persistent volumes; without them such pods stay pending"),
     ("scheduler.rbac.devices", True, "Permission to read devices and resource claims while resourceClaims.enabled is false, so that pods without devices avoid GPU nodes"),
-    ("scheduler.rbac.defaultSpreading", "auto", "Permission to read Services and workloads, for default spreading: on, off or auto. auto is on if a profile has plugins or args of PodTopologySpread, or if you use existingConfigMap", one_of("auto", "on", "off")),
+    ("scheduler.rbac.defaultSpreading", "auto", "Permission to read Services and workloads, to keep replicas apart and leave room for node-bound pods: on or off. auto means on", one_of("auto", "on", "off")),
     ("scheduler.rbac.rebalancing", "auto", "Permissions of the rebalancer to read the controllers of pods, to evict pods and to write its history: on, off or auto. auto grants what config.rebalancing.mode needs, and nothing if you use existingConfigMap", one_of("auto", "on", "off")),
     ("scheduler.rbac.startFirst", "auto", "Permissions to release pods from their ReplicaSet, with the admission policy that limits them: on, off or auto. auto is on if config.startFirst is present, also with enabled: false, and off if you use existingConfigMap", one_of("auto", "on", "off")),
     ("scheduler.rbac.hotNodes", "auto", "Permission to read the usage of nodes from metrics.k8s.io: on, off or auto. auto follows config.hotNodes.enabled, and is off if you use existingConfigMap", one_of("auto", "on", "off")),

@@ -171,7 +171,7 @@ scheduler:
     volumes: true
     # devices: Permission to read devices and resource claims while resourceClaims.enabled is false, so that pods without devices avoid GPU nodes.
     devices: true
-    # defaultSpreading: Permission to read Services and workloads, for default spreading: on, off or auto. auto is on if a profile has plugins or args of PodTopologySpread, or if you use existingConfigMap.
+    # defaultSpreading: Permission to read Services and workloads, to keep replicas apart and leave room for node-bound pods: on or off. auto means on.
     defaultSpreading: "auto"
     # rebalancing: Permissions of the rebalancer to read the controllers of pods, to evict pods and to write its history: on, off or auto. auto grants what config.rebalancing.mode needs, and nothing if you use existingConfigMap.
     rebalancing: "auto"

@@ -412,7 +412,7 @@ class Rights(unittest.TestCase):
         for granted, *settings in [(True, on), (True, "config.startFirst.enabled=false"), (True, own, "rbac.startFirst=on"),
                                    (False, "config.startFirst=null"), (False, on, own), (False, on, "rbac.startFirst=off")]:
             flags = [f"--set=scheduler.{each}" for each in (*settings, "rbac.defaultSpreading=off")]
-            self.assertEqual(self.granted("scheduler", *flags) - self.granted("scheduler"), more if granted else set(), settings)
+            self.assertEqual(self.granted("scheduler", *flags) - self.granted("scheduler", flags[-1]), more if granted else set(), settings)
             self.assertEqual(any(each["kind"] == "ValidatingAdmissionPolicyBinding" for each in chart.render(HELM, *flags)), granted, settings)
 
     def test_the_rebalancer_and_hot_nodes_get_rights_only_when_they_are_on(self):
@@ -476,9 +476,10 @@ class Rights(unittest.TestCase):
         for version, left_alone in (("1.36.3", True), ("1.37.0-gke.1", False)):
             self.assertEqual("no-scheduling-group" in json.dumps(chart.render(HELM, *ROUTING, f"--kube-version={version}")), left_alone)
 
-    def test_spreading_rights_come_with_profiles_that_need_them(self):
+    def test_every_profile_may_read_services_unless_that_is_turned_off(self):
         service = ("", "services", "", "watch")
-        self.assertNotIn(service, self.granted("scheduler"))
+        self.assertIn(service, self.granted("scheduler"))
+        self.assertNotIn(service, self.granted("scheduler", "--set=scheduler.rbac.defaultSpreading=off"))
         self.assertIn(service, self.granted("scheduler", "-f", chart.CHART / "ci/profiles-values.yaml"))
 
     def test_an_operator_of_one_namespace_has_no_rights_on_pods_elsewhere(self):

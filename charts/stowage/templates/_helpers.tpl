@@ -116,19 +116,3 @@ app.kubernetes.io/component: {{ .program }}
 {{- end -}}
 {{- toYaml $merged -}}
 {{- end -}}
-
-{{/* "yes" if the scheduler uses default spreading. */}}
-{{- define "stowage.spreadsByDefault" -}}
-{{- $scheduler := .Values.scheduler -}}
-{{- if eq $scheduler.rbac.defaultSpreading "on" -}}yes
-{{- else if eq $scheduler.rbac.defaultSpreading "auto" -}}
-{{- if $scheduler.existingConfigMap -}}yes{{- else -}}
-{{- $found := false -}}
-{{- range $scheduler.config.profiles -}}
-{{- if hasKey . "plugins" -}}{{- $found = true -}}{{- end -}}
-{{- range .pluginConfig -}}{{- if eq .name "PodTopologySpread" -}}{{- $found = true -}}{{- end -}}{{- end -}}
-{{- end -}}
-{{- if $found -}}yes{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}

@@ -36,7 +36,7 @@ spec:
       {{- if eq .program "scheduler" }}
       {{/* A checksum of the settings that need a restart. The scheduler reads all other changes while it runs. */}}
       {{- $started := pick (include "stowage.schedulerConfig" $root | fromYaml) "leaderElection" "clientConnection" }}
-      {{- $_ := list $started (omit $v.rbac "rebalancing" "startFirst" "hotNodes") (include "stowage.spreadsByDefault" $root) | toJson | sha256sum | set $annotations "stowage.dev/config-checksum" }}
+      {{- $_ := list $started (omit $v.rbac "rebalancing" "startFirst" "hotNodes") | toJson | sha256sum | set $annotations "stowage.dev/config-checksum" }}
       {{- end }}
       annotations:
         {{- merge $annotations (default dict $v.podAnnotations) (default dict $root.Values.commonAnnotations) (dict "kubectl.kubernetes.io/default-container" .program) | toYaml | nindent 8 }}

@@ -138,8 +138,8 @@
   resources: [resourceclaims/status, resourceclaims/binding]
   verbs: [patch, update]
 {{- end }}
-{{- if include "stowage.spreadsByDefault" .root }}
-# Default spreading of pods without constraints of their own.
+{{- if ne $rbac.defaultSpreading "off" }}
+# Services show which pods are replicas, and templates show how much room a stopped pod needs.
 - apiGroups: [""]
   resources: [services, replicationcontrollers]
   verbs: [list, watch]

@@ -74,7 +74,7 @@ rules:
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims/status, resourceclaims/binding]
   verbs: [patch, update]
-# Default spreading of pods without constraints of their own.
+# Services show which pods are replicas, and templates show how much room a stopped pod needs.
 - apiGroups: [""]
   resources: [services, replicationcontrollers]
   verbs: [list, watch]
