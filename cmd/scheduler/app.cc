@@ -29,6 +29,7 @@
 #include "cmd/scheduler/watch/watches.h"
 #include "program/cluster.h"
 #include "program/server_runtime.h"
+#include "scheduling/plugins/packing/packing_args.h"
 #include "scheduling/plugins/pod_topology_spread/pod_topology_spread_args.h"
 #include "tracing/otlp_exporter.h"
 
@@ -59,8 +60,8 @@ scheduling::SchedulerOptions schedulerOptions(const config::SchedulerConfig& con
 }
 
 bool needsWorkloads(const scheduling::SchedulerOptions& options) {
-  return std::any_of(options.profiles.begin(), options.profiles.end(),
-                     scheduling::spreadsByDefault);
+  return std::ranges::any_of(options.profiles, scheduling::usesPacking) ||
+         std::ranges::any_of(options.profiles, scheduling::spreadsByDefault);
 }
 
 }  // namespace

@@ -81,6 +81,7 @@ void encodeState(const snapshot::Snapshot& snapshot, kubeapi::JsonOut& out) {
   out.texts("hotNodes", memory.avoided_by_all.hot);
   out.texts("emptyingNodes", memory.avoided_by_all.emptying);
   out.texts("triedPods", memory.tried);
+  out.objects("departedPods", memory.departed, [&](const auto& pod) { encode(*pod, out); });
   out.objects("reservations", memory.reserved, [&](const auto& pod) { encode(*pod, out); });
 }
 

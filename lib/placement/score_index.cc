@@ -85,16 +85,28 @@ void ScoreIndex::summariseGroup(std::size_t group) {
   }
 }
 
-Choice ScoreIndex::best(NodeIndex except) const {
+ScoreSums ScoreIndex::sumsOverAll() const {
   const std::size_t width = columns_.size();
-  Choice choice;
   std::vector<ScoreRange> total(width);
   for (std::size_t group = 0; group < groups_.counts.size(); ++group) {
-    choice.feasible += groups_.counts[group];
     for (std::size_t c = 0; c < width; ++c) total[c].add(groups_.ranges[group * width + c]);
   }
+  return {columns_, std::move(total)};
+}
+
+void ScoreIndex::totalsOfSome(std::span<const NodeIndex> nodes,
+                              std::vector<ScoredNode>& out) const {
+  const ScoreSums sums = sumsOverAll();
+  out.clear();
+  for (const NodeIndex node : nodes)
+    out.push_back({node, sums.of(raw(node).data()), tieValue(raw(node).data())});
+}
+
+Choice ScoreIndex::best(NodeIndex except) const {
+  Choice choice;
+  choice.feasible = count();
   if (choice.feasible == 0) return choice;
-  const ScoreSums sums(columns_, std::move(total));
+  const ScoreSums sums = sumsOverAll();
   FirstOfBest best;
   for (std::size_t group = 0; group < groups_.counts.size(); ++group) {
     if (mayWin(groups_, group, sums, best)) searchGroup(group, sums, except, best);

@@ -43,6 +43,8 @@ class ScoreIndex {
   // empty, or has points to add for each candidate.
   void totals(std::span<const NodeIndex> candidates, std::span<const std::int64_t> extra,
               std::vector<ScoredNode>& out) const;
+  // Like totals(), but normalises the scores over all feasible nodes, as best() does.
+  void totalsOfSome(std::span<const NodeIndex> nodes, std::vector<ScoredNode>& out) const;
   // Replaces `out` by the feasible nodes in the order of slots.
   void list(std::vector<NodeIndex>& out) const;
   // Return the number of feasible nodes, and the one at a position, without reading all nodes.
@@ -62,6 +64,7 @@ class ScoreIndex {
     void touch(std::size_t part);
     void clear(std::size_t part, std::size_t width);
   };
+  [[nodiscard]] ScoreSums sumsOverAll() const;
   void summariseBlock(std::size_t block);
   void summariseGroup(std::size_t group);
   [[nodiscard]] bool mayWin(const Level& level, std::size_t part, const ScoreSums& sums,

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "kubeapi/kept_annotations.h"
+#include "scheduling/volumes/new_volumes.h"
 #include "scheduling/volumes/storage_state.h"
 
 namespace stowage::simulation {
@@ -26,15 +27,18 @@ T changed(const std::shared_ptr<const T>& object, const std::string& version) {
 // Selects the nodes that can use a volume provisioned for this node: those with the same values of
 // the driver's topology labels.
 std::optional<kubeapi::NodeSelector> reachOf(const snapshot::ClusterObjects& objects,
+                                             const PersistentVolumeClaim& claim,
                                              const Symbol& driver, const Symbol& node_name) {
-  const auto csi = objects.find<kubeapi::CsiNode>({}, node_name);
   const auto node = objects.find<kubeapi::Node>({}, node_name);
-  if (csi == nullptr || node == nullptr) return std::nullopt;
-  const auto found = std::find_if(csi->drivers.begin(), csi->drivers.end(),
-                                  [&](const auto& each) { return each.name == driver; });
-  if (found == csi->drivers.end() || found->topology_keys.empty()) return std::nullopt;
+  if (node == nullptr) return std::nullopt;
+  const auto& volumes = objects.all<PersistentVolume>();
+  const auto example = std::find_if(volumes.rbegin(), volumes.rend(), [&](const auto& each) {
+    return scheduling::classOf(*each) == scheduling::classOf(claim);
+  });
   kubeapi::NodeSelectorTerm term;
-  for (const Symbol& key : found->topology_keys) {
+  for (const Symbol& key : scheduling::topologyKeysOfNewVolume(
+           claim, driver, example == volumes.rend() ? nullptr : example->get(),
+           objects.find<kubeapi::CsiNode>({}, node_name).get())) {
     const Symbol* value = node->meta.labels.find(key);
     if (value == nullptr) continue;
     kubeapi::SelectorRequirement same;
@@ -62,7 +66,7 @@ PersistentVolume provisioned(const snapshot::ClusterObjects& objects,
   volume.source.handle = volume.meta.name;
   if (const auto made_by = objects.find<kubeapi::StorageClass>({}, volume.storage_class))
     volume.source.driver = made_by->provisioner;
-  volume.node_affinity = reachOf(objects, volume.source.driver, node);
+  volume.node_affinity = reachOf(objects, claim, volume.source.driver, node);
   return volume;
 }
 

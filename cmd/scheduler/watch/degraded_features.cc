@@ -8,6 +8,13 @@
 namespace stowage::scheduler_cmd {
 namespace {
 
+std::string lostWithoutWorkloads(const std::string& resource) {
+  if (resource == "services") return "pods that share only a Service are not kept apart";
+  if (resource == "replicationcontrollers") return "default spreading ignores this kind";
+  return "no room is left for stopped node-bound pods of this kind, and default spreading ignores "
+         "it";
+}
+
 // The name of the feature in metrics and health checks, and what is lost without the resource.
 std::pair<std::string, std::string> featureOf(scheduling::NeededFor needed_for,
                                               const std::string& resource) {
@@ -18,8 +25,7 @@ std::pair<std::string, std::string> featureOf(scheduling::NeededFor needed_for,
     case kVolumes:
       return {"volumes-" + resource, "pods with persistent volumes wait"};
     case kDefaultSpreading:
-      return {"default-spreading-" + resource,
-              "pods without constraints are not spread by this kind"};
+      return {"default-spreading-" + resource, lostWithoutWorkloads(resource)};
     default:
       break;
   }

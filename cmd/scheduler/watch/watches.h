@@ -45,7 +45,7 @@ class Watches {
   // it can be read again.
   using Refused = std::function<void(const std::string& resource, const std::string& why)>;
 
-  // `workloads`: also watch what default spreading reads (spreadsByDefault()).
+  // `workloads`: also watch Services and controllers, for Packing and default spreading.
   Watches(k8sclient::ApiClient& api, scheduling::SchedulingLoop& loop, base::Clock& clock,
           std::uint64_t seed, base::MetricSink& metrics, bool workloads, Refused refused = {});
   ~Watches();

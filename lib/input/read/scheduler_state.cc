@@ -110,6 +110,8 @@ base::Status readStateMembers(const nlohmann::json& state, snapshot::Snapshot& s
     for (const nlohmann::json& name : arrayAt(state, field))
       list->emplace_back(name.get<std::string>());
   }
+  if (base::Status read = readPodList(arrayAt(state, "departedPods"), memory.departed); !read.ok())
+    return read.withPrefix("departedPods");
   const base::Status read = readPodList(arrayAt(state, "reservations"), memory.reserved);
   return read.ok() ? read : read.withPrefix("reservations");
 }

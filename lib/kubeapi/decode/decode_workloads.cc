@@ -25,10 +25,11 @@ bool mayLimitNodes(const PodSpec& spec) {
          std::ranges::count(spec.volumes, PodVolume::Kind::kClaim, &PodVolume::kind) > 0;
 }
 
-std::vector<Container> onlyRequestsOf(const std::vector<Container>& containers) {
+std::vector<Container> reducedContainers(const std::vector<Container>& containers) {
   std::vector<Container> reduced(containers.size());
   for (std::size_t i = 0; i < containers.size(); ++i) {
     reduced[i].requests = containers[i].requests;
+    reduced[i].ports = containers[i].ports;
     reduced[i].restart_always = containers[i].restart_always;
   }
   return reduced;
@@ -40,8 +41,8 @@ PodPtr reducedPodOf(PodSpec spec) {
   pod->spec.node_selector = std::move(spec.node_selector);
   pod->spec.affinity.node_required = std::move(spec.affinity.node_required);
   pod->spec.volumes = std::move(spec.volumes);
-  pod->spec.containers = onlyRequestsOf(spec.containers);
-  pod->spec.init_containers = onlyRequestsOf(spec.init_containers);
+  pod->spec.containers = reducedContainers(spec.containers);
+  pod->spec.init_containers = reducedContainers(spec.init_containers);
   pod->spec.pod_requests = std::move(spec.pod_requests);
   return pod;
 }

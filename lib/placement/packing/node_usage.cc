@@ -32,7 +32,7 @@ void NodeUsage::read(NodeIndex index) {
   Node& node = nodes_[index];
   count(node, -1);
   node = {.version = state_.nodeVersion(index)};
-  if (!state_.present(index)) return;
+  if (!state_.present(index)) return listAsInUse(index, false);
   occupancy_.workload_pods = 0;
   occupancy_.pinned_pods = 0;
   occupancy_.terminating.clear();
@@ -43,6 +43,7 @@ void NodeUsage::read(NodeIndex index) {
   node.present = true;
   node.workload_pods = occupancy_.workload_pods;
   node.in_use = node.workload_pods > 0;
+  listAsInUse(index, node.in_use);
   node.has_evicted_pod = occupancy_.has_evicted_pod;
   if (node.in_use) {
     node.pinned_share =
@@ -69,6 +70,15 @@ void NodeUsage::read(NodeIndex index) {
     node.empty_kind = kindOf(node);
   }
   count(node, 1);
+}
+
+void NodeUsage::listAsInUse(NodeIndex index, bool in_use) {
+  const auto at = std::lower_bound(in_use_.begin(), in_use_.end(), index);
+  if (at != in_use_.end() && *at == index) {
+    if (!in_use) in_use_.erase(at);
+  } else if (in_use) {
+    in_use_.insert(at, index);
+  }
 }
 
 std::size_t NodeUsage::kindOf(const Node& node) {

@@ -61,10 +61,12 @@ class NodeUsage {
   // These are up to date only after renew() or update().
   [[nodiscard]] const std::vector<Node>& all() const { return nodes_; }
   [[nodiscard]] const std::array<Sums, kNodeClasses>& sums() const { return sums_; }
+  [[nodiscard]] const std::vector<NodeIndex>& inUse() const { return in_use_; }
   [[nodiscard]] std::int64_t workloadPods() const { return workload_pods_; }
 
  private:
   void read(NodeIndex index);
+  void listAsInUse(NodeIndex index, bool in_use);
   std::size_t kindOf(const Node& node);
   void count(const Node& node, std::int64_t sign);
 
@@ -72,6 +74,7 @@ class NodeUsage {
   const ClusterFacts& facts_;
   const ResourceScale& scale_;
   std::vector<Node> nodes_;
+  std::vector<NodeIndex> in_use_;  // It is sorted.
   std::vector<Node> kinds_;
   std::array<Sums, kNodeClasses> sums_{};
   std::int64_t workload_pods_ = 0;

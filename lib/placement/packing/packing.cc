@@ -1,7 +1,7 @@
 // The formula of Packing. A pod goes to the node with the lowest cost, which is a sum of points:
 //
 //   cost = fullness + opening + stranding + fragmentation       How well does the pod fit here?
-//        + scarcity + pinning + partitions                      What does it take from other pods?
+//        + demand + last node + pinning + partitions            What does it take from other pods?
 //        + the strict rules that it breaks
 //
 // `fullness` is the idea of MostAllocated. The other terms correct what that policy ignores: nodes
@@ -28,9 +28,11 @@ namespace {
 enum StrictRule : std::uint8_t {
   kKeepSpareCapacity,
   kKeepPoolThatRunsShort,
+  kLeaveRoomToGrow,
   kAvoidOvercommitment,
   kLeaveCapacityForFollowers,
   kKeepScarceResourceUsable,
+  kLeaveRoomToReturn,
   kUsePreferredDevices,
 };
 struct PointRange {
@@ -41,9 +43,11 @@ struct PointRange {
 constexpr auto kStrictRules = std::to_array<PointRange>({
     {50'000, 75'000},          // kKeepSpareCapacity
     {75'000, 75'000},          // kKeepPoolThatRunsShort
+    {80'000, 100'000},         // kLeaveRoomToGrow
     {100'000, 200'000},        // kAvoidOvercommitment
     {200'000, 290'000},        // kLeaveCapacityForFollowers
     {300'000, 300'000},        // kKeepScarceResourceUsable
+    {500'000, 600'000},        // kLeaveRoomToReturn
     {10'000'000, 10'000'000},  // kUsePreferredDevices
 });
 static_assert(std::ranges::adjacent_find(kStrictRules,
@@ -160,14 +164,22 @@ double demandAbove(double threshold, const PodOnNode& at) {
   return at.weights.demand * (std::min(at.scarcity.demand, kMaxDemand) - threshold);
 }
 
-// demand = weight * (demand for the node - kLowDemand)
+// Returns what it costs to buy the capacity again in this pool, beyond the cheapest price.
+double replacementCost(const PodOnNode& at) {
+  if (at.weights.mode != PackingMode::kConsolidate) return 0;
+  return at.weights.demand * at.cluster.scarcity().premium(at.index, at.node, at.pod.amounts);
+}
+
+// demand = weight * (demand for the node - kLowDemand) + weight * (premium of its pool)
 // Pods that can run anywhere should leave a pool to the pods that depend on it. A plain node in use
-// is already paid for, so there only a share of the demand counts, unless its pool runs short.
+// is already paid for, so there only a share of the demand counts, unless its pool runs short. The
+// premium always counts, because the pool's own pods would need another node at that price.
 double demandCost(const PodOnNode& at) {
   const double points = demandAbove(kLowDemand, at);
-  if (points == 0 || !at.node.in_use || at.node.node_class != kPlain) return points;
+  if (points == 0 || !at.node.in_use || at.node.node_class != kPlain)
+    return points + replacementCost(at);
   const double share = at.weights.share_of_demand_in_use;
-  return share * points + (1 - share) * demandAbove(kFullDemand, at);
+  return share * points + (1 - share) * demandAbove(kFullDemand, at) + replacementCost(at);
 }
 
 // last node = weight * (how nearly it is the last empty node of its size, from 0 to 1)
@@ -214,6 +226,13 @@ double spareCapacityCost(const PodOnNode& at) {
 double shortPoolCost(const PodOnNode& at) {
   if (at.weights.spare <= 0 || demandAbove(kFullDemand, at) <= 0) return 0;
   return costOfBreaking(kKeepPoolThatRunsShort);
+}
+
+// Strict rules: a pod that can run only on this node finds room to return, and to grow or restart.
+// degree = the part of that room that is taken with the pod on the node
+double nodeBoundCost(RoomTaken taken) {
+  if (taken.of_return > 0) return costOfBreaking(kLeaveRoomToReturn, taken.of_return);
+  return taken.of_all > 0 ? costOfBreaking(kLeaveRoomToGrow, taken.of_all) : 0;
 }
 
 // Strict rule: pods without requests do not pile up on one node. As in kube-scheduler's scores,
@@ -281,7 +300,7 @@ double fallbackCost(DeviceChoice choice) {
 PackingTerms fitTerms(const PodOnNode& at, PackingCache& cache) {
   PackingTerms terms;
   terms.fragmentation = fragmentationCost(at, cache);
-  terms.scarcity = scarceResourceCost(at);
+  terms.scarce_resource = scarceResourceCost(at);
   terms.spare = spareCapacityCost(at);
   if (at.weights.mode == PackingMode::kPack) {
     terms.stranding = strandingCostInPack(at);
@@ -306,13 +325,16 @@ PackingTerms PackingScore::terms(NodeIndex node, const Requests& requests, PodTr
   const PodOnNode at(snapshot_, cache_.setPod(requests), node);
   // The weighted terms prefer full nodes, which is the opposite of what followers need.
   if (traits.followed || competesWithFollowers(at)) {
-    return {.scarcity = traits.followed ? 0 : scarceResourceCost(at),
+    return {.scarce_resource = traits.followed ? 0 : scarceResourceCost(at),
+            .node_bound = nodeBoundCost(traits.room_taken),
             .fallback = fallbackCost(choice),
             .followers = followersCost(at, traits.followed)};
   }
   PackingTerms terms = cache_.fitOn(node, at.node, [&] { return fitTerms(at, cache_); });
-  terms.scarcity += demandCost(at) + lastNodePenalty(at);
-  terms.scarcity += shortPoolCost(at);
+  terms.demand = demandCost(at);
+  terms.last_node = lastNodePenalty(at);
+  terms.short_pool = shortPoolCost(at);
+  terms.node_bound = nodeBoundCost(traits.room_taken);
   terms.partitions = partitionsCost(at, choice);
   terms.fallback = fallbackCost(choice);
   terms.overcommitment = overcommitmentCost(at);
@@ -333,25 +355,34 @@ std::int64_t PackingScore::score(NodeIndex node, const Requests& requests, PodTr
 }
 
 bool PackingScore::isAlternative(const Requests& requests, NodeIndex best, NodeIndex other,
-                                 bool may_open) {
+                                 SpreadGoal goal) {
   PackingTerms here = terms(best, requests);
   const PackingTerms there = terms(other, requests);
   const PodOnNode on_best(snapshot_, cache_.setPod(requests), best);
   const PodOnNode at(snapshot_, on_best.pod, other);
   // Undo the discount for a node in use, because an empty node of the same pool is no scarcer.
-  if (!at.node.in_use) here.scarcity += demandAbove(kLowDemand, on_best) - demandCost(on_best);
+  if (!at.node.in_use) here.demand = demandAbove(kLowDemand, on_best) + replacementCost(on_best);
   const bool consolidates = at.weights.mode == PackingMode::kConsolidate;
-  // Compare the two nodes, because a pod that depends on a scarce pool must be able to spread in
-  // it.
-  const double tolerated = at.weights.demand / 10 + (consolidates ? lastNodePenalty(at) : 0);
-  if (there.scarcity > here.scarcity + tolerated) return false;
+  const bool prevents_outage = goal >= SpreadGoal::kSecondZone;
+  // Other pods depend on a scarcer node. The two nodes are compared, because a pod that itself
+  // depends on a scarce pool must be able to spread in it. Demand is only an estimate, so on plain
+  // nodes it gives way to a workload that one failure would stop.
+  const double tolerated = at.weights.demand / 10 + (consolidates ? there.last_node : 0) +
+                           (prevents_outage && at.node.node_class == kPlain ? there.demand : 0);
+  if (there.scarcity() > here.scarcity() + tolerated) return false;
+  // A replica without requests would starve on a node that is full of such pods.
   if (there.overcommitment > 0 && here.overcommitment == 0) return false;
-  if (there.spare > 0 && here.spare == 0 && !may_open) return false;
-  if (there.followers > here.followers && !may_open) return false;
+  // Only a workload's second node is worth the capacity that is kept spare, or left for followers.
+  if (there.spare > 0 && here.spare == 0 && goal != SpreadGoal::kSecondNode) return false;
+  if (there.followers > here.followers && goal != SpreadGoal::kSecondNode) return false;
+  // A node in use adds nothing to the bill.
   if (at.node.in_use) return true;
+  // An empty node with scarce GPUs is too expensive to open for one replica.
   if (snapshot_.scarcity().hasScarceResource(at.node)) return false;
+  // Mode Pack keeps GPU nodes whole for the pods that need all of their GPUs.
   if (!consolidates && at.node.node_class == kAccelerated) return false;
-  return may_open || there.sum() - here.scarcity <= kWorstFit;
+  // For a lesser goal, an empty node must cost no more than a bad fit on a node in use.
+  return prevents_outage || there.sum() - here.scarcity() <= kWorstFit;
 }
 
 }  // namespace stowage::placement

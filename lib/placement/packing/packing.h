@@ -7,6 +7,8 @@
 #include "placement/packing/packing_cache.h"
 #include "placement/packing/packing_snapshot.h"
 #include "placement/packing/packing_terms.h"
+#include "placement/packing/room_taken.h"
+#include "placement/packing/spread_goal.h"
 
 namespace stowage::placement {
 
@@ -20,6 +22,7 @@ struct DeviceChoice {
 struct PodTraits {
   bool pinned = false;    // The pod can never be moved.
   bool followed = false;  // Later pods must run on the same node, as a CI job beside its runner.
+  RoomTaken room_taken = {};  // Unlike the other traits, this depends on the node.
 };
 
 class PackingScore {
@@ -45,10 +48,10 @@ class PackingScore {
   [[nodiscard]] std::int64_t score(NodeIndex node, const Requests& requests, PodTraits traits = {},
                                    DeviceChoice choice = {});
 
-  // Returns whether a replica may go to `other` instead of `best` without taking what other pods
-  // need. Unless `may_open` is set, an empty node qualifies only if it is as good as a node in use.
+  // Returns whether a replica may go to `other` instead of `best`, because the goal is worth what
+  // that costs other pods and the bill.
   [[nodiscard]] bool isAlternative(const Requests& requests, NodeIndex best, NodeIndex other,
-                                   bool may_open);
+                                   SpreadGoal goal);
 
  private:
   PackingSnapshot snapshot_;

@@ -41,6 +41,7 @@ class PackingSnapshot {
   [[nodiscard]] const Fragmentation& fragmentation() const { return fragmentation_; }
   [[nodiscard]] const Scarcity& scarcity() const { return scarcity_; }
   [[nodiscard]] const Opening& opening() const { return opening_; }
+  [[nodiscard]] const std::vector<NodeIndex>& nodesInUse() const { return usage_.inUse(); }
   // The result is valid until the next call.
   [[nodiscard]] const NodeUsage::Node& usageOf(NodeIndex node) { return usage_.at(node); }
 

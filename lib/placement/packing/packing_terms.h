@@ -9,7 +9,11 @@ struct PackingTerms {
   double stranding = 0;
   double fullness = 0;
   double opening = 0;
-  double scarcity = 0;
+  double demand = 0;
+  double last_node = 0;
+  double short_pool = 0;
+  double scarce_resource = 0;
+  double node_bound = 0;
   double overcommitment = 0;
   double spare = 0;
   double pinning = 0;
@@ -17,9 +21,13 @@ struct PackingTerms {
   double fallback = 0;
   double followers = 0;
 
+  // Explanations show these four as one term.
+  [[nodiscard]] double scarcity() const {
+    return demand + last_node + short_pool + scarce_resource;
+  }
   [[nodiscard]] double sum() const {
-    return fragmentation + stranding + fullness + opening + scarcity + overcommitment + spare +
-           pinning + partitions + fallback + followers;
+    return fragmentation + stranding + fullness + opening + scarcity() + node_bound +
+           overcommitment + spare + pinning + partitions + fallback + followers;
   }
 };
 

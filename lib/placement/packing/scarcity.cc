@@ -1,6 +1,7 @@
 #include "placement/packing/scarcity.h"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 
 #include "placement/packing/fragmentation.h"
@@ -70,10 +71,20 @@ bool isAvailable(const NodeUsage::Node& node, NodeClass of) {
   return node.present && node.node_class == of && !node.tainted;
 }
 
+// A pod pays for the share of the node that it takes of the resource that runs out first.
+double priceOfPod(const NodeUsage::Node& node, const Amounts& pod) {
+  double share = 0;
+  for (const std::size_t r : {ResourceScale::kCpuAt, ResourceScale::kMemoryAt}) {
+    if (node.allocatable[r] > 0) share = std::max(share, pod[r] / node.allocatable[r]);
+  }
+  return share * node.price;
+}
+
 }  // namespace
 
 void Scarcity::renew(const ClusterFacts& facts, Nodes nodes, std::span<const TypicalPod> pods) {
   nodes_.assign(nodes.size(), {});
+  findCheapest(nodes);
   addDemand(nodes, pods.first(std::min(pods.size(), kMaxShapes)));
   for (const NodeClass of : {kPlain, kAccelerated}) {
     rankBySize(nodes, of);
@@ -116,8 +127,52 @@ void Scarcity::addDemand(Nodes nodes, std::span<const TypicalPod> pods) {
     const double others = 1 - static_cast<double>(hosts.size()) / totals[of].nodes;
     const double demand =
         std::min(others / kFewOthers, 1.0) * asked / all_asked[of] * totals[of].free / hosts_free;
-    for (const NodeIndex n : hosts) nodes_[n].demand += demand;
+    const bool is_expensive =
+        accepted != nullptr && of == kPlain &&
+        std::ranges::none_of(hosts, [&](NodeIndex n) { return isCheap(nodes[n]); });
+    for (const NodeIndex n : hosts) {
+      nodes_[n].demand += demand;
+      if (is_expensive) nodes_[n].expensive_demand += demand;
+    }
   }
+}
+
+// Without empty nodes, an autoscaler is expected to add nodes like those in use.
+void Scarcity::findCheapest(Nodes nodes) {
+  cheapest_ = {};
+  std::pair<bool, double> lowest(true, HUGE_VAL);
+  for (const NodeUsage::Node& node : nodes) {
+    if (!isAvailable(node, kPlain)) continue;
+    const std::pair rank(node.in_use, priceOfPod(node, scale_.meanPod(kPlain)));
+    if (rank.second <= 0 || rank >= lowest) continue;
+    lowest = rank;
+    cheapest_ = node;
+  }
+}
+
+// Returns 1 unless the pod costs clearly more here than on the cheapest node.
+double Scarcity::relativePrice(const NodeUsage::Node& node, const Amounts& pod) const {
+  const double lowest = kSameSize * priceOfPod(cheapest_, pod);
+  return lowest > 0 ? std::max(priceOfPod(node, pod) / lowest, 1.0) : 1;
+}
+
+bool Scarcity::isCheap(const NodeUsage::Node& node) const {
+  return std::ranges::all_of(std::array{ResourceScale::kCpuAt, ResourceScale::kMemoryAt},
+                             [&](std::size_t r) {
+                               return node.price * cheapest_.allocatable[r] <=
+                                      kSameSize * cheapest_.price * node.allocatable[r];
+                             });
+}
+
+double Scarcity::premium(NodeIndex index, const NodeUsage::Node& node, const Amounts& pod) const {
+  constexpr double kMaxPremium = 0.5;     // It keeps the term below the strict rules.
+  constexpr double kCertainDemand = 0.1;  // Below this, the pool may never need another node.
+  const double demand = at(index).expensive_demand;
+  if (demand <= 0 || priceOfPod(node, pod) <= 0) return 0;
+  // Even a pod that suits the node takes capacity that mean pods would have used.
+  const double ratio =
+      std::max(relativePrice(node, pod), relativePrice(node, scale_.meanPod(kPlain)));
+  return std::min(demand / kCertainDemand, 1.0) * std::min(std::log2(ratio), kMaxPremium);
 }
 
 // Pods that need a whole large node are too rare to be among the typical pods, so the largest empty

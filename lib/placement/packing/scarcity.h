@@ -22,6 +22,8 @@ class Scarcity {
     // the node's free capacity that they will need if typical pods arrive until the cluster is
     // full.
     double demand = 0;
+    // The part of it that comes from pods whose selectors allow none of the cheapest nodes.
+    double expensive_demand = 0;
     // These are 1 for the last empty node that is so large, or that has one of its labels. They are
     // 0 while many such nodes are left, and do not depend on the typical pods.
     double last_of_size = 0;
@@ -39,6 +41,10 @@ class Scarcity {
   [[nodiscard]] const Node& at(NodeIndex node) const {
     return node < nodes_.size() ? nodes_[node] : unknown_;
   }
+  // Returns log2(price on this node / price on the cheapest node) of the capacity that the pod
+  // takes, as far as the pods that select this node will have to buy that capacity again.
+  [[nodiscard]] double premium(NodeIndex index, const NodeUsage::Node& node,
+                               const ResourceScale::Amounts& pod) const;
   // If half of a node's GPUs are free, they need half of its CPU, memory and pod slots. Returns
   // whether the pod would take some of that share of any scarce resource that it does not request.
   [[nodiscard]] bool strands(const NodeUsage::Node& node, const ResourceScale::Amounts& pod) const;
@@ -46,6 +52,10 @@ class Scarcity {
 
  private:
   void addDemand(std::span<const NodeUsage::Node> nodes, std::span<const TypicalPod> pods);
+  void findCheapest(std::span<const NodeUsage::Node> nodes);
+  [[nodiscard]] double relativePrice(const NodeUsage::Node& node,
+                                     const ResourceScale::Amounts& pod) const;
+  [[nodiscard]] bool isCheap(const NodeUsage::Node& node) const;
   void rankBySize(std::span<const NodeUsage::Node> nodes, NodeClass of);
   void rankByPool(std::span<const NodeUsage::Node> nodes, NodeClass of,
                   const ClusterFacts::PoolLabel& pool_of);
@@ -53,6 +63,7 @@ class Scarcity {
   const ResourceScale& scale_;
   std::vector<Node> nodes_;  // Indexed by node.
   Node unknown_;
+  NodeUsage::Node cheapest_;  // The plain node on which mean pods cost least.
 };
 
 }  // namespace stowage::placement

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "scheduling/algorithm/nominated_pods.h"
+#include "scheduling/cache/node_bound/node_bound_pods.h"
 #include "scheduling/cache/trial.h"
 #include "scheduling/outcomes/pod_outcomes.h"
 
@@ -36,6 +37,9 @@ std::optional<MoveRefusal> tryMove(const ClusterView& view, Trial& trial, MoveOn
   auto gain = move.starts_first ? check(kNoNode) : 0;
   trial.takeBack(*move.on_source);
   if (gain) gain = check(move.keeps_preferences ? source : kNoNode);
+  if (std::string why = whyRoomIsNeeded(view, move.profile->shapes().at(shape), move.to);
+      gain && !why.empty())
+    gain = tl::unexpected(MoveRefusal{0, std::move(why)});
   move.profile->shapes().release(shape);
   move.on_source = &trial.putOn(move.replacement, gain ? move.to : source);
   if (gain) return std::nullopt;
@@ -54,6 +58,14 @@ std::string whyAvoided(const ClusterView& view, const kubeapi::Pod& pod, const S
   if (!view.outcomes.empty() && among(view.outcomes.avoidedBy(workloadOf(pod), view.clock.now())))
     return fmt::format("pods have failed on {} lately", node.view());
   return {};
+}
+
+std::string whyRoomIsNeeded(const ClusterView& view, const Shape& shape, NodeIndex node) {
+  NodeBoundPods& bound = view.cache.nodeBound();
+  bound.update();
+  if (bound.roomTakenOn(node, shape.requests->amounts(), shape.spec.ports).of_all == 0) return {};
+  return fmt::format("the free capacity of {} is left for pods that can run only there",
+                     view.cache.nodeAt(node).name.view());
 }
 
 tl::expected<std::int64_t, MoveRefusal> checkMove(const ClusterView& view, ProfileRunner& profile,

@@ -19,6 +19,7 @@ namespace stowage::scheduling {
 struct Attempt;
 struct ClusterView;
 class ProfileRunner;
+struct Shape;
 
 struct PlannedMove {
   base::Symbol uid;  // of a pod in the cache
@@ -40,6 +41,10 @@ enum class MoveOrder : bool { kAny, kFirstNow };
 
 // Returns why the pod avoids the node, or an empty string if it does not.
 std::string whyAvoided(const ClusterView& view, const kubeapi::Pod& pod, const base::Symbol& node);
+
+// Returns why the pod must leave the node's free capacity to its node-bound pods, or an empty
+// string.
+std::string whyRoomIsNeeded(const ClusterView& view, const Shape& shape, placement::NodeIndex node);
 
 // Checks one move of a pod that is currently on no node. The target must not be avoided, and must
 // pass all filters with its nominated pods counted. Unless `source` is kNoNode, the target must

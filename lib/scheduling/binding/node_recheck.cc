@@ -86,11 +86,11 @@ void separateWaitingReplicas(Context& context, PendingBinds& binds, const kubeap
     if (entry == nullptr || pending.is_preemptor || pending.barrier != nullptr ||
         node.node == nullptr || node.name == opened.meta.name)
       continue;
-    const ReplicaSpreading* spreading = context.profiles[entry->profile]->plugins().spreading;
+    ReplicaSpreading* spreading = context.profiles[entry->profile]->plugins().spreading;
+    if (spreading == nullptr) continue;
     // The pod counts among its own replicas here, so the last one on the node stays.
-    const auto* replicas = context.cache.peers().replicas().siblingsOf(*entry->pod);
-    if (spreading != nullptr && replicas != nullptr && replicas->all > 1 &&
-        spreading->shareOf(*entry->pod, node.index) == ReplicaSpreading::Share::kAll &&
+    spreading->setPod(*entry->pod);
+    if (spreading->shareOf(node.index) == ReplicaSpreading::Share::kAll &&
         suits(opened, *entry->pod))
       binds.decideAgain(uid, {});
   }

@@ -5,6 +5,8 @@
 #include "base/check.h"
 #include "conventions/followed_pods.h"
 #include "scheduling/cache/device_columns.h"
+#include "scheduling/cache/node_bound/node_bound_pods.h"
+#include "scheduling/cache/peers/replicas.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/cache/self_check.h"
 
@@ -35,7 +37,9 @@ bool asksLess(const ResolvedRequests& now, const ResolvedRequests& before) {
 }  // namespace
 
 ClusterCache::ClusterCache(const kubeapi::SchedulerFeatures& features)
-    : features_(features), device_columns_(std::make_unique<DeviceColumns>(state_, devices_)) {
+    : features_(features),
+      device_columns_(std::make_unique<DeviceColumns>(state_, devices_)),
+      node_bound_(std::make_unique<NodeBoundPods>(*this)) {
   devices_.setFeatures(features);
 }
 
@@ -104,6 +108,7 @@ ClusterCache::NodeChange ClusterCache::setNode(const kubeapi::NodePtr& node) {
   if (info.node != nullptr) taint_classes_.release(info.node->taints);
   info.taint_class = taint_class;
   const bool is_new = info.node == nullptr;
+  if (is_new || info.node->meta.labels != node->meta.labels) node_bound_->onNodeChange();
   info.node = node;
   if (is_new) {
     info.index = state_.addNode(info.name);
@@ -160,6 +165,7 @@ bool ClusterCache::removeNode(const Symbol& name) {
   NodeInfo& info = *found->second;
   for (const CachedPod* pod : info.pods) peers_.podLeft(*pod);
   peers_.removeNode(info.index);
+  node_bound_->onNodeChange();
   state_.removeNode(info.index);
   device_columns_->read(info.index);
   by_index_[info.index] = nullptr;
@@ -171,6 +177,14 @@ bool ClusterCache::removeNode(const Symbol& name) {
   info.node = nullptr;
   dropIfEmpty(info);
   return true;
+}
+
+bool ClusterCache::setWorkload(const WorkloadChange& change) {
+  if (const auto* set = std::get_if<ObjectChange<kubeapi::ReplicaSet>>(&change))
+    node_bound_->expected().apply(*set);
+  if (const auto* set = std::get_if<ObjectChange<kubeapi::StatefulSet>>(&change))
+    node_bound_->expected().apply(*set);
+  return workloads_.apply(change);
 }
 
 // Resolves the requests for resources that no node offered, after a new resource has appeared.
@@ -299,7 +313,8 @@ void ClusterCache::replaceObject(CachedPod& pod, const kubeapi::PodPtr& fresh) {
       before.labels == fresh->meta.labels && before.owners == fresh->meta.owners &&
       before.deletion_time.has_value() == fresh->meta.deletion_time.has_value() &&
       (before.annotations == fresh->meta.annotations ||
-       (pod.pinned == isPinned(*fresh) && pod.followed == conventions::isFollowed(*fresh)));
+       (pod.pinned == isPinned(*fresh) && pod.followed == conventions::isFollowed(*fresh) &&
+        isLastingServer(*pod.pod) == isLastingServer(*fresh)));
   const bool recount = !counts_alike && pod.node->index != kNoNode;
   if (recount) peers_.podLeft(pod);
   pod.pod = fresh;

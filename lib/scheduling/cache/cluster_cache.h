@@ -29,6 +29,7 @@
 namespace stowage::scheduling {
 
 class DeviceColumns;
+class NodeBoundPods;
 class Trial;
 
 class ClusterCache {
@@ -119,6 +120,10 @@ class ClusterCache {
   [[nodiscard]] const PeerIndex& peers() const { return peers_; }
   // Which pods are siblings, by Services and controllers.
   [[nodiscard]] WorkloadSelectors& workloads() { return workloads_; }
+  // Returns true if a selector has changed.
+  bool setWorkload(const WorkloadChange& change);
+  [[nodiscard]] NodeBoundPods& nodeBound() { return *node_bound_; }
+  [[nodiscard]] const NodeBoundPods& nodeBound() const { return *node_bound_; }
   [[nodiscard]] GangTable& gangs() { return gangs_; }
   [[nodiscard]] const GangTable& gangs() const { return gangs_; }
   // These update the labels of a namespace, and return true if they changed.
@@ -178,6 +183,7 @@ class ClusterCache {
   StepBudget steps_;
   DeviceState devices_{[this](const Symbol& node) { devicesChanged(node); }, steps_};
   std::unique_ptr<DeviceColumns> device_columns_;
+  std::unique_ptr<NodeBoundPods> node_bound_;
   std::unordered_map<Symbol, std::unique_ptr<NodeInfo>> nodes_;  // by name
   std::vector<NodeInfo*> by_index_;
   std::unordered_map<Symbol, std::unique_ptr<CachedPod>> pods_;  // by uid

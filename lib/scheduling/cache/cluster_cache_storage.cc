@@ -2,6 +2,7 @@
 // volumes and attachments decide how many volumes a node has attached. A change to the claims of
 // the waiting pod itself is covered by FilterPlugin::epoch().
 #include "scheduling/cache/cluster_cache.h"
+#include "scheduling/cache/node_bound/node_bound_pods.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -51,6 +52,7 @@ void ClusterCache::touchUsersOf(const PersistentVolume& volume) {
 
 StorageChange ClusterCache::setStorage(const StorageChange& change) {
   StorageChange applied = storage_.apply(change);
+  node_bound_->onStorageChange(change);
   if (const auto* claim = std::get_if<ObjectChange<PersistentVolumeClaim>>(&applied)) {
     if (claim->before == claim->after) return applied;
     if (!attachesAlike(claim->before, claim->after)) touchUsersOf(keyOf(either(*claim)));

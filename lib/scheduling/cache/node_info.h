@@ -34,6 +34,7 @@ struct CachedPod {
   bool pinned = false;        // The pod has a lasting reason not to be evicted. See isPinned().
   bool followed = false;      // More pods will need its node. See conventions::isFollowed().
   std::int32_t priority = 0;  // The value that was added to node->priorities.
+  std::uint32_t unbound_epoch = 0;  // When NodeBoundPods last found that it has a choice of nodes.
   std::shared_ptr<const ResolvedRequests> requests;
   std::vector<kubeapi::HostPort> ports;
 };

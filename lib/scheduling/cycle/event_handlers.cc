@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "conventions/followed_pods.h"
 #include "conventions/pod_marks.h"
+#include "scheduling/cache/node_bound/node_bound_pods.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/cycle/before_attempt.h"
 #include "scheduling/cycle/node_events.h"
@@ -158,6 +159,7 @@ void EventHandlers::onUnscheduledPod(const kubeapi::PodPtr& pod, std::uint32_t p
   if (assumed || pod->meta.deletion_time) return;
   const ShapeId shape = context_.profiles[profile]->acquireShape(*pod);
   context_.queue.add(pod, profile, shape);
+  context_.cache.nodeBound().onAbsentPod(pod);
   if (conventions::isDaemon(*pod)) binding_.makeWayFor(*pod);
 }
 
@@ -198,6 +200,7 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
   gangs_.onPodDelete(*last_known);
   const ClusterCache::Left left = context_.cache.remove(uid);
   if (!left.found) return;
+  context_.cache.nodeBound().onAbsentPod(last_known);
   learnFromEnd(context_.outcomes, context_.clock, *last_known, left.node);
   // A restarting kubelet can reject running pods. That is not a collision between two schedulers.
   if (left.node != nullptr && left.pod->status.phase.view() != "Running" &&
@@ -295,7 +298,7 @@ void EventHandlers::onChange(const ObjectChange<kubeapi::Namespace>& change) {
 // Services and controllers determine default spreading. kube-scheduler does not requeue pods when
 // they change, and relies on its five-minute flush.
 void EventHandlers::onChange(const WorkloadChange& change) {
-  if (!context_.cache.workloads().apply(change)) return;
+  if (!context_.cache.setWorkload(change)) return;
   static const PluginSet spreading = bitOf(pluginId("PodTopologySpread"));
   context_.queue.requeueWhere("WorkloadUpdate", [](const QueuedPod& entry) {
     return (entry.unschedulable_plugins & spreading) != 0 && entry.pod->spec.spread.empty();

@@ -78,7 +78,11 @@ PodInspection Diagnosis::inspect(const Attempt& attempt,
   } else {
     found.chosen = cache_.state().nodeName(choice.node);
   }
-  if (const NodeIndex crowded = search_.crowdedNode(); crowded != placement::kNoNode) {
+  if (const NodeIndex needed = search_.neededNode(); needed != placement::kNoNode) {
+    found.selection =
+        "Packing: " + cache_.state().nodeName(needed).str() +
+        " scores best, but its free capacity is left for pods that can run only there";
+  } else if (const NodeIndex crowded = search_.crowdedNode(); crowded != placement::kNoNode) {
     found.selection =
         "Packing: " + cache_.state().nodeName(crowded).str() +
         (spreadsWholeGroup(attempt.pod)
@@ -90,6 +94,9 @@ PodInspection Diagnosis::inspect(const Attempt& attempt,
   } else if (const NodeIndex evicting = search_.evictingNode(); evicting != placement::kNoNode) {
     found.selection = "Packing: " + cache_.state().nodeName(evicting).str() +
                       " scores best, but pods are being evicted from it";
+  } else if (const NodeIndex shared = search_.nodeWithVolumes(); shared != placement::kNoNode) {
+    found.selection = "Packing: " + cache_.state().nodeName(shared).str() +
+                      " scores best, but another node has fewer local volumes";
   }
   std::vector<NodeIndex> feasible;
   plugins_.inter_pod.prepare(attempt, shape);

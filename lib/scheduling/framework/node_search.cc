@@ -207,7 +207,7 @@ Choice NodeSearch::choose(const Attempt& attempt, std::span<const NodeFilterResu
   const Shape& shape = shapes_.at(id);
   forgetIfStale(id);
   forgetScoresIfStale(id);
-  crowded_ = exposed_ = evicting_ = kNoNode;
+  crowded_ = exposed_ = evicting_ = with_volumes_ = needed_ = kNoNode;
   const bool inter_pod = plugins_.inter_pod.prepare(attempt, shape);
   if (inter_pod) spendOnAllNodes();
   if (!attempt.domain().empty()) return decideAmongAll(attempt, blocked);

@@ -122,6 +122,10 @@ class NodeSearch final : private placement::NodeRules {
   [[nodiscard]] placement::NodeIndex exposedNode() const { return exposed_; }
   // Like crowdedNode(), for a node on which an evicted pod is terminating.
   [[nodiscard]] placement::NodeIndex evictingNode() const { return evicting_; }
+  // Like crowdedNode(), for a node that already has local volumes.
+  [[nodiscard]] placement::NodeIndex nodeWithVolumes() const { return with_volumes_; }
+  // Like crowdedNode(), for a node whose free capacity is left for node-bound pods.
+  [[nodiscard]] placement::NodeIndex neededNode() const { return needed_; }
 
   // How often each plugin was called. The caller may reset it.
   struct Evaluations {
@@ -153,11 +157,16 @@ class NodeSearch final : private placement::NodeRules {
   // The rules of ReplicaSpreading (node_search_spreading.cc).
   placement::Choice selectAndSpread(const Attempt& attempt);
   void spreadFromTotals(const Attempt& attempt, placement::Choice& choice);
+  void leaveRoom(const Attempt& attempt, placement::Choice& choice);
+  void keepNodesInUse(const Attempt& attempt);
+  void reduceExposure(const Attempt& attempt, placement::Choice& choice);
+  bool missesSecondZone(const Attempt& attempt, placement::Choice choice);
   void avoidEvictingNode(const Attempt& attempt, placement::Choice& choice);
+  void separateLocalVolumes(const Attempt& attempt, placement::Choice& choice);
   void breakTie(const Attempt& attempt, placement::Choice& choice);
   [[nodiscard]] std::size_t positionOf(placement::NodeIndex candidate) const;
   template <typename Rank>
-  placement::NodeIndex passOver(const Attempt& attempt, ReplicaSpreading::Share share,
+  placement::NodeIndex passOver(const Attempt& attempt, placement::SpreadGoal goal,
                                 placement::Choice& choice, const Rank& rank);
   [[nodiscard]] bool isLikedAsMuch(const placement::ScoreIndex& index, placement::NodeIndex node,
                                    placement::NodeIndex as) const;
@@ -171,6 +180,8 @@ class NodeSearch final : private placement::NodeRules {
   placement::NodeIndex crowded_ = placement::kNoNode;
   placement::NodeIndex exposed_ = placement::kNoNode;
   placement::NodeIndex evicting_ = placement::kNoNode;
+  placement::NodeIndex with_volumes_ = placement::kNoNode;
+  placement::NodeIndex needed_ = placement::kNoNode;
   // The last seen epochs of each shape's filters and scores. A new epoch invalidates cached
   // results.
   std::unordered_map<ShapeId, std::uint64_t> epochs_;

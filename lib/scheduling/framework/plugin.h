@@ -15,6 +15,8 @@
 
 #include "kubeapi/pod.h"
 #include "placement/filter_result.h"
+#include "placement/packing/room_taken.h"
+#include "placement/packing/spread_goal.h"
 #include "placement/shape_cache.h"
 #include "scheduling/framework/cluster_event.h"
 #include "scheduling/framework/filter_facts.h"
@@ -100,23 +102,28 @@ class FilterPlugin {
 class ReplicaSpreading {
  public:
   virtual ~ReplicaSpreading() = default;
+  // Sets the pod that the other functions are about, until the cluster changes.
+  virtual void setPod(const kubeapi::Pod& pod) = 0;
+  // Returns whether the goal justifies sending the pod to `other` instead of `best`.
+  [[nodiscard]] virtual bool isAlternative(const Shape& shape, placement::SpreadGoal goal,
+                                           placement::NodeIndex best,
+                                           placement::NodeIndex other) = 0;
+  // Returns the nodes that run workloads, by ascending index.
+  [[nodiscard]] virtual std::span<const placement::NodeIndex> nodesInUse() const = 0;
+  // Returns what the pod would take from the pods that can run only on the node.
+  [[nodiscard]] virtual placement::RoomTaken roomTakenOn(const Shape& shape,
+                                                         placement::NodeIndex node) = 0;
+
   // The first rule looks at the node's share of the replicas of the pod's workload. A node with
   // kMost or kAll should not get another one.
   enum class Share : std::uint8_t { kFair, kMost, kAll };
-  [[nodiscard]] virtual Share shareOf(const kubeapi::Pod& pod, placement::NodeIndex node) const = 0;
-  // Returns whether the pod may go to `other` instead of `best`, which has this share. `other`
-  // meets the pod's preferences equally well. With kFair, only a node in use is an alternative.
-  [[nodiscard]] virtual bool isAlternative(const Shape& shape, Share share,
-                                           placement::NodeIndex best,
-                                           placement::NodeIndex other) = 0;
+  [[nodiscard]] virtual Share shareOf(placement::NodeIndex node) const = 0;
 
   // The second rule. A pod is exposed on a node if the loss of the node or of its zone would then
-  // take all pods of its workload, or the majority of a StatefulSet. This call also sets the pod
-  // for exposureOn().
-  [[nodiscard]] virtual bool isExposedOn(const kubeapi::Pod& pod, placement::NodeIndex node) = 0;
-  // Returns how exposed the pod of the last isExposedOn() would be. Lower is better, and 0 means
-  // not exposed.
+  // take all pods of its workload, or the majority of a possible quorum. Lower is better, and 0
+  // means not exposed.
   [[nodiscard]] virtual std::uint64_t exposureOn(placement::NodeIndex node) const = 0;
+  [[nodiscard]] virtual bool zoneHasAll(placement::NodeIndex node) const = 0;
 
   // The third rule. Returns whether an evicted pod is terminating on the node, which suggests a
   // drain.
@@ -125,8 +132,8 @@ class ReplicaSpreading {
   [[nodiscard]] virtual bool isFullerAndAlike(placement::NodeIndex node,
                                               placement::NodeIndex other) = 0;
 
-  // The last rule. Returns whether a node of equal cost could be better, because of its zone or its
-  // images.
+  // The fourth rule. Returns whether a node of equal cost could be better, because of its zone or
+  // its images.
   [[nodiscard]] virtual bool mayBreakTie(const kubeapi::Pod& pod, placement::NodeIndex node) = 0;
   // Returns `best` or one of the nodes with an equal sum of scores. `results` are those of the
   // filters.
@@ -134,6 +141,11 @@ class ReplicaSpreading {
       const kubeapi::Pod& pod, const placement::ScoredNode& best,
       std::span<const placement::ScoredNode> equals,
       std::span<const placement::FilterResult> results) = 0;
+
+  // The last rule. If the pod would get a new local volume on the node, returns how many other pods
+  // have one there. Otherwise it returns 0.
+  [[nodiscard]] virtual std::uint64_t localVolumesBeside(const Shape& shape,
+                                                         placement::NodeIndex node) = 0;
 };
 
 class ScorePlugin {

@@ -4,6 +4,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "scheduling/cache/node_bound/node_bound_pods.h"
 #include "scheduling/cache/peers/rule_entries.h"
 #include "scheduling/cache/trial.h"
 #include "scheduling/shapes/typical_amounts.h"
@@ -31,6 +32,7 @@ ShapeId ProfileRunner::acquireShape(const kubeapi::Pod& pod) {
   // of its rules while it waits.
   if (ruleEntries(pod).total() > kMaxRuleEntries) return shapes().acquire({});
   ShapeSpec spec = shapeSpecOf(pod, plugins_.reads_images, cache_.features());
+  if (spec.volumes) spec.need_with_new_volume = cache_.nodeBound().needWithNewVolume(pod);
   for (const auto& each : plugins_.of_pod) each.plugin->completeShape(pod, spec);
   return shapes().acquire(std::move(spec));
 }

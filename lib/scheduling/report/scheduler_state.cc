@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "scheduling/cache/node_bound/node_bound_pods.h"
 #include "scheduling/state/context.h"
 #include "scheduling/state/nominations.h"
 
@@ -60,6 +61,7 @@ SchedulerMemory saveAvoidedNodes(const Context& context) {
   SchedulerMemory memory;
   memory.failures = context.outcomes.save(context.clock.now());
   memory.avoided_by_all = context.avoided_by_all;
+  memory.departed = context.cache.nodeBound().expected().departedPods();
   return memory;
 }
 
@@ -87,6 +89,7 @@ void restoreMemory(Context& context, const SchedulerMemory& memory) {
   }
   for (const kubeapi::PodPtr& pod : memory.reserved)
     reserveForRestart(context, pod, pod->spec.node_name);
+  for (const kubeapi::PodPtr& pod : memory.departed) context.cache.nodeBound().onAbsentPod(pod);
   for (const SchedulerMemory::Arrivals& arrivals : memory.arrivals) {
     for (const auto& profile : context.profiles) {
       if (profile->schedulerName() == arrivals.scheduler_name) profile->setArrivals(arrivals.pods);

@@ -16,6 +16,7 @@
 #include "kubeapi/resources.h"
 #include "kubeapi/scheduler_features.h"
 #include "placement/shape_cache.h"
+#include "scheduling/cache/node_bound/room.h"
 #include "scheduling/cache/node_info.h"
 #include "scheduling/cache/resource_table.h"
 #include "scheduling/cache/used_ports.h"
@@ -45,6 +46,7 @@ struct ShapeSpec {
   kubeapi::FeatureSet features = 0;  // The features that the node must declare.
   bool pinned = false;    // The pod cannot be evicted; see isPinned(). No filter reads it.
   bool followed = false;  // More pods will need the same node. No filter reads it.
+  RoomNeed need_with_new_volume = RoomNeed::kNone;  // ProfileRunner::acquireShape() sets it.
   // Set only in profiles that score by images, so that pods in other profiles share more shapes.
   std::optional<PodImages> images;
   std::optional<VolumeNeeds> volumes;  // only of pods with volumes that filters read

@@ -131,6 +131,26 @@ TEST(SchedulerSnapshot, ObjectsAloneWouldNotDo) {
   }
 }
 
+TEST(SchedulerSnapshot, KeepsWhatAbsentPodsNeed) {
+  snapshot::Snapshot written;
+  kubeapi::StatefulSet set;
+  set.meta.ns = "default";
+  set.meta.name = "db";
+  set.pods = {makePod("").cpu("2").build(), 0, {"data"}};
+  written.objects.put(std::make_shared<const kubeapi::StatefulSet>(set));
+  auto machine = makePod("vm").node("n1");
+  machine.edit().spec.runs_to_completion = true;
+  written.memory.departed = {machine};
+  const snapshot::Snapshot read = throughAFile(written);
+  const kubeapi::PodTemplate& pods = read.objects.all<kubeapi::StatefulSet>().at(0)->pods;
+  ASSERT_NE(pods.pod, nullptr);
+  EXPECT_EQ(pods.pod->spec.containers.at(0).requests, set.pods.pod->spec.containers[0].requests);
+  EXPECT_EQ(pods.replicas, 0);
+  EXPECT_EQ(pods.claim_templates, set.pods.claim_templates);
+  EXPECT_EQ(read.memory.departed.at(0)->spec.node_name, "n1");
+  EXPECT_TRUE(read.memory.departed.at(0)->spec.runs_to_completion);
+}
+
 TEST(SchedulerSnapshot, KeepsTheVersionAndTheGates) {
   snapshot::Snapshot written;
   written.features = kubeapi::schedulerFeatures(35);

@@ -207,18 +207,17 @@ std::size_t nodesUsed(bool system, int services, int replicas) {
 }
 
 // Why Stowage's own profile has no default constraints: docs/decisions/0007.
-// Why Stowage's own profile has no default constraints: docs/decisions/0007.
 TEST(DefaultSpreading, UpstreamsConstraintsWouldCostTheDefaultProfileNodes) {
   struct Row {
     int services, replicas;
     std::size_t without, with_upstreams;
   };
-  // The table of that decision.
-  for (const Row& row : {Row{1, 12, 1, 3},
+  // Packing itself uses at most one more node, to give each Service a second one.
+  for (const Row& row : {Row{1, 12, 2, 3},
                          {1, 20, 2, 4},
-                         {10, 3, 2, 3},
+                         {10, 3, 3, 3},
                          {4, 5, 2, 2},
-                         {5, 16, 5, 7},
+                         {5, 16, 6, 7},
                          {10, 12, 8, 9}}) {
     EXPECT_EQ(nodesUsed(false, row.services, row.replicas), row.without);
     EXPECT_EQ(nodesUsed(true, row.services, row.replicas), row.with_upstreams);

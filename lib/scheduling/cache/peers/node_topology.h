@@ -26,6 +26,12 @@ class KeyDomains {
   [[nodiscard]] const std::vector<Domain>& of() const { return of_; }
   // One above the highest domain that may appear; at least 1, for kNoDomain.
   [[nodiscard]] std::size_t size() const { return nodes_.size(); }
+  // Returns kNoDomain if no node has the value.
+  [[nodiscard]] Domain find(const Symbol& value) const {
+    const auto found = by_value_.find(value);
+    return found == by_value_.end() ? kNoDomain : found->second;
+  }
+  [[nodiscard]] std::uint32_t nodesIn(Domain domain) const { return nodes_[domain]; }
 
  private:
   friend class NodeTopology;

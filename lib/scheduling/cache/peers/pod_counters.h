@@ -34,7 +34,8 @@ class PodCounters {
   PodCounters(const PodCounters&) = delete;
   PodCounters& operator=(const PodCounters&) = delete;
 
-  // Matching pods by node. Valid until the next call.
+  // Matching pods by node. Valid until hundreds of other predicates are counted, or the labels of a
+  // namespace change. For a long predicate, it is valid only until the next call.
   const SparseCounts& count(const PodPredicate& predicate);
 
   void podPlaced(const kubeapi::Pod& pod, placement::NodeIndex node);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "scheduling/cache/peers/replicas.h"
 #include "scheduling/cache/peers/rule_entries.h"
 #include "scheduling/hashing.h"
 
@@ -134,9 +135,12 @@ bool selects(const PodPredicate& predicate, const kubeapi::Pod& pod,
              const NamespaceLabels& namespaces) {
   if (predicate.skip_terminating && pod.meta.deletion_time) return false;
   return !predicate.terms.empty() &&
-         std::all_of(predicate.terms.begin(), predicate.terms.end(), [&](const PodTerm& term) {
-           return selects(term, pod, namespaces, UnknownNamespace::kNoMatch);
-         });
+         std::all_of(predicate.terms.begin(), predicate.terms.end(),
+                     [&](const PodTerm& term) {
+                       return selects(term, pod, namespaces, UnknownNamespace::kNoMatch);
+                     }) &&
+         (!predicate.only_lasting_servers || isLastingServer(pod)) &&
+         (predicate.revision.empty() || !isOfOtherRevision(pod, predicate.revision));
 }
 
 std::size_t hashOf(const PodTerm& term) {
@@ -157,6 +161,7 @@ std::size_t hashOf(const PodPredicate& predicate) {
   HashBuilder hash;
   for (const PodTerm& term : predicate.terms) hash.add(hashOf(term));
   hash.add(predicate.skip_terminating ? 1 : 0);
+  hash.add(predicate.revision);
   return hash.value();
 }
 

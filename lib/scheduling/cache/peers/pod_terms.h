@@ -56,6 +56,8 @@ bool selects(const kubeapi::PodAffinityTerm& term, const Symbol& owner_ns, const
 struct PodPredicate {
   std::vector<PodTerm> terms;  // All terms must select the pod. An empty list selects no pod.
   bool skip_terminating = false;
+  bool only_lasting_servers = false;  // See isLastingServer().
+  Symbol revision = {};  // If this names a ReplicaSet, its Deployment's other pods are skipped.
   friend bool operator==(const PodPredicate&, const PodPredicate&) = default;
 };
 bool selects(const PodPredicate& predicate, const kubeapi::Pod& pod,

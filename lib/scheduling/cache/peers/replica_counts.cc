@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "scheduling/cache/peers/replicas.h"
+
 namespace stowage::scheduling {
 namespace {
 
@@ -17,6 +19,11 @@ const kubeapi::OwnerReference* replicatingController(const kubeapi::Pod& pod) {
   return nullptr;
 }
 
+std::string deploymentKeyOf(const kubeapi::Pod& pod) {
+  const std::string_view name = deploymentOf(pod);
+  return name.empty() ? "" : pod.meta.ns.str() + "/" + std::string(name);
+}
+
 }  // namespace
 
 void ReplicaCounts::podPlaced(const kubeapi::Pod& pod, placement::NodeIndex node) {
@@ -24,7 +31,9 @@ void ReplicaCounts::podPlaced(const kubeapi::Pod& pod, placement::NodeIndex node
   if (controller == nullptr) return;
   Replicas& replicas = by_controller_[controller->uid];
   replicas.by_node.add(node);
-  if (++replicas.all == 1) replicas.of_stateful_set = controller->kind.view() == "StatefulSet";
+  if (replicas.by_node.total() > 1) return;
+  replicas.deployment = deploymentKeyOf(pod);
+  if (!replicas.deployment.empty()) ++revisions_[replicas.deployment];
 }
 
 void ReplicaCounts::podLeft(const kubeapi::Pod& pod, placement::NodeIndex node) {
@@ -33,14 +42,22 @@ void ReplicaCounts::podLeft(const kubeapi::Pod& pod, placement::NodeIndex node) 
   const auto found = by_controller_.find(controller->uid);
   if (found == by_controller_.end()) return;
   found->second.by_node.remove(node);
-  if (--found->second.all == 0) by_controller_.erase(found);
+  if (!found->second.by_node.empty()) return;
+  const std::string& deployment = found->second.deployment;
+  if (!deployment.empty() && --revisions_[deployment] == 0) revisions_.erase(deployment);
+  by_controller_.erase(found);
 }
 
-const ReplicaCounts::Replicas* ReplicaCounts::siblingsOf(const kubeapi::Pod& pod) const {
+const SparseCounts* ReplicaCounts::siblingsOf(const kubeapi::Pod& pod) const {
   const kubeapi::OwnerReference* controller = replicatingController(pod);
   if (controller == nullptr) return nullptr;
   const auto found = by_controller_.find(controller->uid);
-  return found == by_controller_.end() ? nullptr : &found->second;
+  return found == by_controller_.end() ? nullptr : &found->second.by_node;
+}
+
+bool ReplicaCounts::hasOtherRevision(const kubeapi::Pod& pod) const {
+  const auto found = revisions_.find(deploymentKeyOf(pod));
+  return found != revisions_.end() && (found->second > 1 || siblingsOf(pod) == nullptr);
 }
 
 }  // namespace stowage::scheduling

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <unordered_map>
 
 #include "kubeapi/pod.h"
@@ -13,22 +14,27 @@ namespace stowage::scheduling {
 
 class ReplicaCounts {
  public:
-  struct Replicas {
-    SparseCounts by_node;
-    std::uint32_t all = 0;
-    bool of_stateful_set = false;
-    friend bool operator==(const Replicas&, const Replicas&) = default;
-  };
-
   void podPlaced(const kubeapi::Pod& pod, placement::NodeIndex node);
   void podLeft(const kubeapi::Pod& pod, placement::NodeIndex node);
   // Returns the counts for this pod's controller, or null if it has no placed pods. Valid until the
   // next change.
-  [[nodiscard]] const Replicas* siblingsOf(const kubeapi::Pod& pod) const;
+  [[nodiscard]] const SparseCounts* siblingsOf(const kubeapi::Pod& pod) const;
+  // Returns whether another ReplicaSet of the pod's Deployment has placed pods.
+  [[nodiscard]] bool hasOtherRevision(const kubeapi::Pod& pod) const;
 
-  friend bool operator==(const ReplicaCounts&, const ReplicaCounts&) = default;
+  friend bool operator==(const ReplicaCounts& a, const ReplicaCounts& b) {
+    return a.by_controller_ == b.by_controller_;
+  }
 
  private:
+  struct Replicas {
+    SparseCounts by_node;
+    std::string deployment;  // Its key in `revisions_`, or an empty string.
+    friend bool operator==(const Replicas& a, const Replicas& b) { return a.by_node == b.by_node; }
+  };
+
+  // The number of ReplicaSets with placed pods, for each Deployment.
+  std::unordered_map<std::string, std::uint32_t> revisions_;
   std::unordered_map<base::Symbol, Replicas> by_controller_;  // Keyed by the controller's UID.
 };
 

@@ -22,6 +22,7 @@ class SparseCounts {
   };
 
   void add(placement::NodeIndex node) {
+    ++total_;
     const auto [at, is_new] = place_.try_emplace(node, items_.size());
     if (is_new) {
       items_.push_back({node, 1});
@@ -32,6 +33,7 @@ class SparseCounts {
   void remove(placement::NodeIndex node) {
     const auto at = place_.find(node);
     if (at == place_.end()) return;
+    --total_;
     Item& item = items_[at->second];
     if (--item.count > 0) return;
     item = items_.back();
@@ -44,6 +46,7 @@ class SparseCounts {
     const auto found = place_.find(node);
     return found == place_.end() ? 0 : items_[found->second].count;
   }
+  [[nodiscard]] std::uint32_t total() const { return total_; }
   // In no order.
   [[nodiscard]] std::span<const Item> items() const { return items_; }
   [[nodiscard]] bool empty() const { return items_.empty(); }
@@ -56,6 +59,7 @@ class SparseCounts {
  private:
   std::vector<Item> items_;
   std::unordered_map<placement::NodeIndex, std::size_t> place_;
+  std::uint32_t total_ = 0;
 };
 
 }  // namespace stowage::scheduling

@@ -11,14 +11,6 @@ using kubeapi::LabelSelector;
 using kubeapi::Service;
 using kubeapi::ServicePtr;
 
-LabelSelector selectorOf(const Labels& labels) {
-  LabelSelector selector;
-  for (const auto& [key, value] : labels) {
-    selector.requirements.push_back({key, kubeapi::SelectorOperator::kIn, {value}});
-  }
-  return selector;
-}
-
 void mix(std::size_t& seed, const Symbol& symbol) {
   seed = seed * 0x9e3779b97f4a7c15ULL + std::hash<Symbol>()(symbol);
 }
@@ -36,6 +28,14 @@ bool selectsByLabels(const ServicePtr& service) {
 }
 
 }  // namespace
+
+LabelSelector selectorOf(const Labels& labels) {
+  LabelSelector selector;
+  for (const auto& [key, value] : labels) {
+    selector.requirements.push_back({key, kubeapi::SelectorOperator::kIn, {value}});
+  }
+  return selector;
+}
 
 std::size_t WorkloadSelectors::Hash::operator()(const ObjectKey& key) const {
   std::size_t seed = static_cast<std::size_t>(key.kind);
@@ -133,17 +133,26 @@ WorkloadSelectors::Question WorkloadSelectors::questionOf(const kubeapi::Pod& po
   return question;
 }
 
+std::vector<const Service*> WorkloadSelectors::servicesOf(const Symbol& ns,
+                                                          const Labels& labels) const {
+  std::vector<const Service*> found;
+  if (by_label_.empty()) return found;
+  for (const Labels::Entry& label : labels) {
+    const auto services = by_label_.find({ns, label});
+    if (services == by_label_.end()) continue;
+    for (const ServicePtr& service : services->second) {
+      if (matchesAll(*service->selector, labels)) found.push_back(service.get());
+    }
+  }
+  return found;
+}
+
 // Services match the pod, so their labels cannot contradict each other.
 Labels WorkloadSelectors::labelsOfServices(const Question& question) const {
   Labels merged;
-  for (const Labels::Entry& label : question.labels) {
-    const auto services = by_label_.find({question.controller.ns, label});
-    if (services == by_label_.end()) continue;
-    for (const ServicePtr& service : services->second) {
-      if (merged.size() == question.labels.size()) return merged;  // nothing left to add
-      if (!matchesAll(*service->selector, question.labels)) continue;
-      for (const auto& [key, value] : *service->selector) merged.set(key, value);
-    }
+  for (const Service* service : servicesOf(question.controller.ns, question.labels)) {
+    if (merged.size() == question.labels.size()) break;  // nothing left to add
+    for (const auto& [key, value] : *service->selector) merged.set(key, value);
   }
   return merged;
 }

@@ -24,6 +24,9 @@ using WorkloadChange =
     std::variant<ObjectChange<kubeapi::Service>, ObjectChange<kubeapi::ReplicationController>,
                  ObjectChange<kubeapi::ReplicaSet>, ObjectChange<kubeapi::StatefulSet>>;
 
+// Returns a selector that requires all of the labels.
+kubeapi::LabelSelector selectorOf(const kubeapi::Labels& labels);
+
 class WorkloadSelectors {
  public:
   // Returns true if a selector was added, changed or removed.
@@ -31,6 +34,9 @@ class WorkloadSelectors {
   // The siblings' selector; without requirements when nothing selects the pod. Valid until the next
   // call.
   const kubeapi::LabelSelector& siblingsOf(const kubeapi::Pod& pod);
+  // Returns the Services that select such a pod. Valid until the next change.
+  [[nodiscard]] std::vector<const kubeapi::Service*> servicesOf(
+      const Symbol& ns, const kubeapi::Labels& labels) const;
 
   // Rises whenever apply() says true.
   [[nodiscard]] std::uint64_t version() const { return version_; }

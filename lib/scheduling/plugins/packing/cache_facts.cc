@@ -45,16 +45,21 @@ std::uint64_t keyOfSelection(const kubeapi::Labels& node_selector,
   const auto add = [&](const Symbol& text) {
     if (++rules <= kMaxRules) hash.add(placement::hashOfText(text.view()));
   };
+  // A pod that names its node does not predict which nodes other pods will need.
+  static const Symbol hostname("kubernetes.io/hostname");
   for (const auto& [key, value] : node_selector) {
+    if (key == hostname) return 0;
     add(key);
     add(value);
   }
   if (required) {
     for (const kubeapi::NodeSelectorTerm& term : required->terms) {
-      // A pod that names its node does not predict which nodes other pods will need.
       if (!term.match_fields.empty()) return 0;
       hash.add(term.match_expressions.size());
       for (const auto& requirement : term.match_expressions) {
+        if (requirement.key == hostname && requirement.values.size() == 1 &&
+            required->terms.size() == 1)
+          return 0;
         add(requirement.key);
         hash.add(static_cast<std::uint64_t>(requirement.op));
         for (const Symbol& value : requirement.values) add(value);

@@ -81,4 +81,9 @@ double maxFullnessOf(std::span<const config::Profile> profiles) {
   return static_cast<double>(100 - percent) / 100;
 }
 
+bool usesPacking(const config::Profile& profile) {
+  return std::ranges::any_of(profile.at(config::ExtensionPoint::kScore),
+                             [](const auto& use) { return use.name == "Packing"; });
+}
+
 }  // namespace stowage::scheduling

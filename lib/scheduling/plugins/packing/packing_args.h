@@ -26,6 +26,8 @@ struct PackingArgs {
   [[nodiscard]] placement::PackingWeights weights() const;
 };
 
+bool usesPacking(const config::Profile& profile);
+
 // Returns the prices of the first profile that has any. They apply to the whole scheduler.
 PriceArgs priceArgsOf(std::span<const config::Profile> profiles);
 

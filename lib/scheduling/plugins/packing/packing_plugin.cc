@@ -6,6 +6,7 @@
 #include <cmath>
 #include <utility>
 
+#include "scheduling/cache/node_bound/node_bound_pods.h"
 #include "scheduling/framework/registry.h"
 #include "scheduling/plugins/packing/large_images.h"
 #include "scheduling/plugins/packing/zone_choice.h"
@@ -13,6 +14,7 @@
 namespace stowage::scheduling {
 
 using placement::NodeIndex;
+using placement::SpreadGoal;
 
 PluginDefinition definePacking() {
   using enum ExtensionPoint;
@@ -45,6 +47,7 @@ void PackingPlugin::setArrivals(std::span<const Shape* const> shapes) {
 }
 
 bool PackingPlugin::renewed() {
+  cache_.nodeBound().update();
   devices_.update();
   if (shared_ == devices_.shared()) return score_->renewIfStale();
   shared_ = devices_.shared();
@@ -52,26 +55,56 @@ bool PackingPlugin::renewed() {
   return true;
 }
 
+std::uint64_t PackingPlugin::epoch(const Shape& shape) const {
+  const bool reads_storage = shape.spec.need_with_new_volume != RoomNeed::kNone;
+  return (shape.spec.devices ? cache_.devices().epoch() : 0) +
+         (reads_storage ? cache_.storage().version() + cache_.nodeChanges() : 0);
+}
+
+bool PackingPlugin::getsLocalVolume(const Shape& shape, NodeIndex node) const {
+  const ShapeSpec& spec = shape.spec;
+  return spec.need_with_new_volume != RoomNeed::kNone && spec.volumes &&
+         cache_.nodeBound().finder().isBoundTo(
+             {spec.node_selector, spec.node_required, spec.volumes->ns, spec.volumes->volumes},
+             node);
+}
+
+placement::PodTraits PackingPlugin::traitsOf(const Shape& shape, NodeIndex node) {
+  const RoomNeed own =
+      getsLocalVolume(shape, node) ? shape.spec.need_with_new_volume : RoomNeed::kNone;
+  return {shape.spec.pinned, shape.spec.followed,
+          cache_.nodeBound().roomTakenOn(node, shape.requests->amounts(), shape.spec.ports, own)};
+}
+
 std::int64_t PackingPlugin::score(const Shape& shape, const NodeView& node) {
   placement::DeviceChoice choice;
   const placement::Requests& requests =
       shape.spec.devices ? devices_.on(shape, node.info.index, choice) : shape.requests->amounts();
-  return score_->score(node.info.index, requests, {shape.spec.pinned, shape.spec.followed}, choice);
+  return score_->score(node.info.index, requests, traitsOf(shape, node.info.index), choice);
 }
 
-// An empty node is an alternative only if all replicas of the workload are on one node.
-bool PackingPlugin::isAlternative(const Shape& shape, Share share, NodeIndex best,
+placement::RoomTaken PackingPlugin::roomTakenOn(const Shape& shape, NodeIndex node) {
+  return cache_.nodeBound().roomTakenOn(node, shape.requests->amounts(), shape.spec.ports);
+}
+
+bool PackingPlugin::isAlternative(const Shape& shape, SpreadGoal goal, NodeIndex best,
                                   NodeIndex other) {
   // A followed pod is one that other pods must join on its node. The cost already spreads such
   // pods, and any other node has less capacity for the pods that follow.
   if (shape.spec.followed) return false;
-  if (share == Share::kFair && !score_->snapshot().usageOf(other).in_use) return false;
+  if (goal == SpreadGoal::kBetterNodeInUse && !score_->snapshot().usageOf(other).in_use)
+    return false;
+  // Only a workload's second node may cost a node-bound pod its room to grow. Nothing may keep such
+  // a pod from returning.
+  const placement::RoomTaken on_best = traitsOf(shape, best).room_taken;
+  const placement::RoomTaken on_other = traitsOf(shape, other).room_taken;
+  if (on_other.of_return > 0 && on_best.of_return == 0) return false;
+  if (on_other.of_all > 0 && on_best.of_all == 0 && goal != SpreadGoal::kSecondNode) return false;
   placement::DeviceChoice here;
   placement::DeviceChoice there;
   devices_.on(shape, best, here);
   const placement::Requests& requests = devices_.on(shape, other, there);
-  return there.skipped <= here.skipped &&
-         score_->isAlternative(requests, best, other, share == Share::kAll);
+  return there.skipped <= here.skipped && score_->isAlternative(requests, best, other, goal);
 }
 
 void PackingPlugin::arrived(const Shape& shape) {
@@ -84,15 +117,16 @@ std::string PackingPlugin::describe(const Shape& shape, const NodeView& node) {
   placement::DeviceChoice choice;
   const placement::Requests& requests = devices_.on(shape, node.info.index, choice);
   const placement::PackingTerms terms =
-      score_->terms(node.info.index, requests, {shape.spec.pinned, shape.spec.followed}, choice);
+      score_->terms(node.info.index, requests, traitsOf(shape, node.info.index), choice);
   std::string text;
   for (const auto& [name, points] : {std::pair("fragmentation", terms.fragmentation),
                                      {"stranding", terms.stranding},
                                      {"fullness", terms.fullness},
                                      {"opening", terms.opening},
-                                     {"scarcity", terms.scarcity},
+                                     {"scarcity", terms.scarcity()},
                                      {"overcommitment", terms.overcommitment},
                                      {"spare capacity", terms.spare},
+                                     {"node-bound pods", terms.node_bound},
                                      {"pinning", terms.pinning},
                                      {"partitions", terms.partitions},
                                      {"fallback", terms.fallback},
@@ -103,20 +137,17 @@ std::string PackingPlugin::describe(const Shape& shape, const NodeView& node) {
   return text;
 }
 
-// A node may have half of the replicas, rounded up, including this pod. The pod exceeds that limit
-// if the node already has more than half of the existing replicas.
-ReplicaSpreading::Share PackingPlugin::shareOf(const kubeapi::Pod& pod, NodeIndex node) const {
-  if (!spread_replicas_) return Share::kFair;
-  const ReplicaCounts::Replicas* siblings = cache_.peers().replicas().siblingsOf(pod);
-  if (siblings == nullptr) return Share::kFair;
-  const std::uint32_t on_node = siblings->by_node.at(node);
-  if (2 * on_node <= siblings->all || sharesSingleNodeClaim(pod)) return Share::kFair;
-  return on_node == siblings->all ? Share::kAll : Share::kMost;
+void PackingPlugin::setPod(const kubeapi::Pod& pod) {
+  if (spread_replicas_ && !sharesSingleNodeClaim(pod)) {
+    exposure_.setPod(cache_, pod);
+  } else {
+    exposure_.clear();
+  }
 }
 
-bool PackingPlugin::isExposedOn(const kubeapi::Pod& pod, NodeIndex node) {
-  return spread_replicas_ && exposure_.prepare(cache_.peers(), pod, node) &&
-         exposure_.on(node) > 0 && !sharesSingleNodeClaim(pod);
+std::uint64_t PackingPlugin::localVolumesBeside(const Shape& shape, NodeIndex node) {
+  if (!getsLocalVolume(shape, node)) return 0;
+  return static_cast<std::uint64_t>(cache_.nodeBound().roomOn(node).podsWithClaims());
 }
 
 bool PackingPlugin::hasChoiceOfZone(NodeIndex node) {
@@ -131,17 +162,15 @@ bool PackingPlugin::mayBreakTie(const kubeapi::Pod& pod, NodeIndex node) {
 NodeIndex PackingPlugin::breakTie(const kubeapi::Pod& pod, const placement::ScoredNode& best,
                                   std::span<const placement::ScoredNode> equals,
                                   std::span<const placement::FilterResult> results) {
-  const bool has_replicas =
-      spread_replicas_ && exposure_.prepare(cache_.peers(), pod, placement::kNoNode);
   NodeIndex chosen = best.node;
   if (hasChoiceOfZone(best.node)) {
-    chosen = chooseZone({best, equals, results, has_replicas ? &exposure_ : nullptr},
-                        *severalZones(cache_.peers()), score_->snapshot());
+    chosen = chooseZone({best, equals, results, exposure_}, *severalZones(cache_.peers()),
+                        score_->snapshot());
   }
   // The nodes that have the image often run the other replicas, so spreading takes precedence.
   const auto is_as_safe = [&, first = chosen](NodeIndex node) {
-    return shareOf(pod, node) <= shareOf(pod, first) && !hasEvictedPod(node) &&
-           (!has_replicas || exposure_.on(node) <= exposure_.on(first));
+    return shareOf(node) <= shareOf(first) && !hasEvictedPod(node) &&
+           exposure_.on(node) <= exposure_.on(first);
   };
   const LargeImages images(cache_, pod);
   std::int64_t missing = images.bytesMissingOn(chosen);

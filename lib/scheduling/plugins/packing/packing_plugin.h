@@ -28,9 +28,7 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
     return placement::Normalise::kNearMax;
   }
   [[nodiscard]] std::int64_t score(const Shape& shape, const NodeView& node) override;
-  [[nodiscard]] std::uint64_t epoch(const Shape& shape) const override {
-    return shape.spec.devices ? cache_.devices().epoch() : 0;
-  }
+  [[nodiscard]] std::uint64_t epoch(const Shape& shape) const override;
   [[nodiscard]] bool rawBreaksTies() const override { return true; }
   void arrived(const Shape& shape) override;
   [[nodiscard]] std::size_t window() const override { return weights_.window; }
@@ -40,13 +38,23 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
   [[nodiscard]] ReplicaSpreading* replicaSpreading() override { return this; }
 
  private:
-  [[nodiscard]] Share shareOf(const kubeapi::Pod& pod, placement::NodeIndex node) const override;
-  [[nodiscard]] bool isAlternative(const Shape& shape, Share share, placement::NodeIndex best,
-                                   placement::NodeIndex other) override;
-  [[nodiscard]] bool isExposedOn(const kubeapi::Pod& pod, placement::NodeIndex node) override;
+  void setPod(const kubeapi::Pod& pod) override;
+  [[nodiscard]] Share shareOf(placement::NodeIndex node) const override {
+    return exposure_.shareOf(node);
+  }
+  [[nodiscard]] bool isAlternative(const Shape& shape, placement::SpreadGoal goal,
+                                   placement::NodeIndex best, placement::NodeIndex other) override;
   [[nodiscard]] std::uint64_t exposureOn(placement::NodeIndex node) const override {
     return exposure_.on(node);
   }
+  [[nodiscard]] bool zoneHasAll(placement::NodeIndex node) const override {
+    return exposure_.zoneHasAll(node);
+  }
+  [[nodiscard]] std::span<const placement::NodeIndex> nodesInUse() const override {
+    return score_->snapshot().nodesInUse();
+  }
+  [[nodiscard]] placement::RoomTaken roomTakenOn(const Shape& shape,
+                                                 placement::NodeIndex node) override;
   [[nodiscard]] bool hasEvictedPod(placement::NodeIndex node) override {
     return score_->snapshot().usageOf(node).has_evicted_pod;
   }
@@ -59,6 +67,10 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
       const kubeapi::Pod& pod, const placement::ScoredNode& best,
       std::span<const placement::ScoredNode> equals,
       std::span<const placement::FilterResult> results) override;
+  [[nodiscard]] std::uint64_t localVolumesBeside(const Shape& shape,
+                                                 placement::NodeIndex node) override;
+  [[nodiscard]] bool getsLocalVolume(const Shape& shape, placement::NodeIndex node) const;
+  [[nodiscard]] placement::PodTraits traitsOf(const Shape& shape, placement::NodeIndex node);
   [[nodiscard]] bool hasChoiceOfZone(placement::NodeIndex node);
   [[nodiscard]] bool sharesSingleNodeClaim(const kubeapi::Pod& pod) const;
 

@@ -1,6 +1,9 @@
 #include "scheduling/plugins/packing/replica_exposure.h"
 
+#include <algorithm>
+
 #include "conventions/node_labels.h"
+#include "scheduling/cache/peers/replicas.h"
 
 namespace stowage::scheduling {
 
@@ -11,33 +14,71 @@ const KeyDomains* severalZones(PeerIndex& peers) {
   return zones != nullptr && zones->size() > 2 ? zones : nullptr;
 }
 
-bool ReplicaExposure::prepare(PeerIndex& peers, const kubeapi::Pod& pod,
-                              placement::NodeIndex best) {
-  replicas_ = peers.replicas().siblingsOf(pod);
-  if (replicas_ == nullptr) return false;
-  zones_ = severalZones(peers);
-  if (zones_ == nullptr) return replicas_->of_stateful_set;
-  in_zone_.assign(zones_->size(), 0);
-  for (const auto& [node, count] : replicas_->by_node.items()) {
-    if (best == placement::kNoNode) best = node;
-    // Except for a StatefulSet, one replica in another zone is enough. This usually ends the loop
-    // early, even for a large workload.
-    if (!replicas_->of_stateful_set && zones_->of()[node] != zones_->of()[best]) return false;
-    in_zone_[zones_->of()[node]] += count;
+void ReplicaExposure::setPod(ClusterCache& cache, const kubeapi::Pod& pod) {
+  PeerIndex& peers = cache.peers();
+  groups_.clear();
+  const auto add = [&](const SparseCounts& replicas) {
+    if (replicas.total() > 1 || (replicas.total() == 1 && cache.find(pod.meta.uid) == nullptr))
+      groups_.push_back({&replicas});
+  };
+  if (const SparseCounts* siblings = peers.replicas().siblingsOf(pod)) add(*siblings);
+  if (groups_.empty()) {
+    // These few counters are the most recently used ones, so none displaces another.
+    for (const ServiceReplicas& each : serviceReplicasOf(pod, cache.workloads(), peers.replicas()))
+      add(peers.counters().count(each.pods));
   }
-  return true;
+  if (groups_.empty()) return;
+  needs_majority_ = mayNeedMajority(pod);
+  zones_ = severalZones(peers);
+  if (zones_ == nullptr) return;
+  for (Group& group : groups_) countZones(group);
 }
 
-std::uint64_t ReplicaExposure::excess(std::uint64_t pods) const {
-  const bool too_many =
-      replicas_->of_stateful_set ? 2 * (pods + 1) >= replicas_->all + 1 : pods == replicas_->all;
-  return too_many ? pods : 0;
+void ReplicaExposure::countZones(Group& group) const {
+  const auto items = group.by_node->items();
+  const auto is_elsewhere = [&](const SparseCounts::Item& item) {
+    return zones_->of()[item.node] != zones_->of()[items.front().node];
+  };
+  // Without a quorum, two zones are enough. This search usually ends early, even for many replicas.
+  if (!needs_majority_ && std::ranges::any_of(items, is_elsewhere)) return;
+  group.in_zone.resize(zones_->size());
+  for (const auto& [node, count] : items) group.in_zone[zones_->of()[node]] += count;
+}
+
+// A node may have half of the replicas, rounded up, including this pod. The pod exceeds that limit
+// if the node already has more than half of the existing replicas.
+ReplicaSpreading::Share ReplicaExposure::shareOf(placement::NodeIndex node) const {
+  using enum ReplicaSpreading::Share;
+  ReplicaSpreading::Share share = kFair;
+  for (const Group& group : groups_) {
+    const std::uint32_t on_node = group.by_node->at(node);
+    if (on_node == group.by_node->total()) return kAll;
+    if (2 * on_node > group.by_node->total()) share = kMost;
+  }
+  return share;
+}
+
+std::uint64_t ReplicaExposure::excess(const Group& group, std::uint64_t pods) const {
+  // Losing all pods of a small Service is worse than losing many of a large one.
+  constexpr std::uint64_t kLosesAll = 1 << 24;
+  const std::uint64_t all = group.by_node->total();
+  if (pods == all) return kLosesAll;
+  return needs_majority_ && 2 * (pods + 1) >= all + 1 ? pods : 0;
 }
 
 std::uint64_t ReplicaExposure::on(placement::NodeIndex node) const {
-  const std::uint64_t of_node =
-      replicas_->of_stateful_set ? excess(replicas_->by_node.at(node)) : 0;
-  return (of_node << 32) + (zones_ == nullptr ? 0 : excess(in_zone_[zones_->of()[node]]));
+  std::uint64_t exposure = 0;
+  for (const Group& group : groups_) {
+    if (needs_majority_) exposure += excess(group, group.by_node->at(node)) << 32;
+    if (!group.in_zone.empty()) exposure += excess(group, group.in_zone[zones_->of()[node]]);
+  }
+  return exposure;
+}
+
+bool ReplicaExposure::zoneHasAll(placement::NodeIndex node) const {
+  return std::ranges::any_of(groups_, [&](const Group& group) {
+    return !group.in_zone.empty() && group.in_zone[zones_->of()[node]] == group.by_node->total();
+  });
 }
 
 }  // namespace stowage::scheduling

@@ -5,7 +5,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "scheduling/cache/peers/peer_index.h"
+#include "scheduling/cache/cluster_cache.h"
+#include "scheduling/framework/plugin.h"
 
 namespace stowage::scheduling {
 
@@ -14,20 +15,31 @@ const KeyDomains* severalZones(PeerIndex& peers);
 
 class ReplicaExposure {
  public:
-  // If this returns true, on() may be called until the cluster changes. Otherwise the pod is not
-  // exposed on `best`, or on any node if that is kNoNode.
-  bool prepare(PeerIndex& peers, const kubeapi::Pod& pod, placement::NodeIndex best);
+  // Finds the replicas of the pod (cache/peers/replicas.h). The other functions may then be called
+  // until the cluster changes. If the pod is already assumed, it counts among its replicas.
+  void setPod(ClusterCache& cache, const kubeapi::Pod& pod);
+  void clear() { groups_.clear(); }
+
+  [[nodiscard]] ReplicaSpreading::Share shareOf(placement::NodeIndex node) const;
   // Returns 0 unless the zone has all pods of the workload, or the node or zone would have at least
-  // half of a StatefulSet. The result then grows with their number of replicas, and replicas on the
-  // node outweigh those in the zone.
+  // half of a possible quorum. The result then grows with their number of replicas, and replicas on
+  // the node outweigh those in the zone.
   [[nodiscard]] std::uint64_t on(placement::NodeIndex node) const;
+  [[nodiscard]] bool zoneHasAll(placement::NodeIndex node) const;
 
  private:
-  [[nodiscard]] std::uint64_t excess(std::uint64_t pods) const;
+  // The pods of a controller, or of one Service.
+  struct Group {
+    const SparseCounts* by_node = nullptr;
+    std::vector<std::uint32_t> in_zone = {};  // It is empty if no zone can have too many.
+  };
 
-  const ReplicaCounts::Replicas* replicas_ = nullptr;
+  void countZones(Group& group) const;
+  [[nodiscard]] std::uint64_t excess(const Group& group, std::uint64_t pods) const;
+
+  std::vector<Group> groups_;
+  bool needs_majority_ = false;
   const KeyDomains* zones_ = nullptr;  // Null if there are fewer than two zones.
-  std::vector<std::uint32_t> in_zone_;
 };
 
 }  // namespace stowage::scheduling

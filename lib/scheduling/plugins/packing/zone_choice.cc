@@ -40,8 +40,7 @@ placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zone
   }
   const auto rank = [&](NodeIndex node) {
     const Zone& zone = usage[zones.of()[node]];
-    return std::tuple(choice.exposure == nullptr ? 0 : choice.exposure->on(node), zone.free_slots,
-                      zone.nodes_in_use);
+    return std::tuple(choice.exposure.on(node), zone.free_slots, zone.nodes_in_use);
   };
   NodeIndex chosen = choice.best.node;
   for (const placement::ScoredNode& other : choice.equals) {

@@ -16,7 +16,7 @@ struct ZoneChoice {
   placement::ScoredNode best;                        // the empty node that the scores selected
   std::span<const placement::ScoredNode> equals;     // The nodes with the same total score.
   std::span<const placement::FilterResult> results;  // The pod's filter results, indexed by node.
-  const ReplicaExposure* exposure = nullptr;         // Null if the pod has no replicas to avoid.
+  const ReplicaExposure& exposure;
 };
 
 // Returns whether both nodes are in use with equal points, or both are empty with about equal

@@ -1,0 +1,94 @@
+#include "scheduling/cache/peers/replicas.h"
+
+#include <algorithm>
+#include <array>
+
+#include "kubeapi/owners.h"
+#include "scheduling/cache/peers/pod_counters.h"
+#include "scheduling/cache/peers/replica_counts.h"
+#include "scheduling/cache/peers/replica_labels.h"
+#include "scheduling/cache/peers/workload_selectors.h"
+#include "scheduling/cache/pod_marks.h"
+
+namespace stowage::scheduling {
+namespace {
+
+// This limit bounds the work for one pod.
+constexpr std::size_t kMaxServicesOfPod = 16;
+
+std::string_view controllerKindOf(const kubeapi::Pod& pod) {
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
+  return owner == nullptr ? "" : owner->kind.view();
+}
+
+std::string_view withoutHash(std::string_view replica_set) {
+  return replica_set.substr(0, replica_set.rfind('-'));
+}
+
+PodPredicate serversWith(const kubeapi::Labels& labels, const Symbol& ns, const Symbol& revision) {
+  PodPredicate pods{.terms = {}, .only_lasting_servers = true, .revision = revision};
+  pods.terms.push_back({selectorOf(labels), {ns}, std::nullopt});
+  return pods;
+}
+
+}  // namespace
+
+bool isLastingServer(const kubeapi::Pod& pod) {
+  // A Deployment directly owns only pods that were released, and will soon be removed.
+  const std::string_view kind = controllerKindOf(pod);
+  return !pod.meta.deletion_time && !pod.spec.runs_to_completion && kind != "Job" &&
+         kind != "Deployment" && !conventions::belongsToNode(pod) && !isGangMember(pod);
+}
+
+// An operator's own kind often runs a quorum.
+bool mayNeedMajority(const kubeapi::Pod& pod) {
+  const std::string_view kind = controllerKindOf(pod);
+  return kind != "ReplicaSet" && kind != "ReplicationController" && kind != "Job" &&
+         kind != "CloneSet";
+}
+
+std::string_view deploymentOf(const kubeapi::Pod& pod) {
+  const auto is_hash = [](const kubeapi::Labels::Entry& label) {
+    return label.first.view().ends_with("pod-template-hash");
+  };
+  if (controllerKindOf(pod) != "ReplicaSet" || std::ranges::none_of(pod.meta.labels, is_hash))
+    return {};
+  return withoutHash(kubeapi::controllerOf(pod.meta)->name.view());
+}
+
+bool isOfOtherRevision(const kubeapi::Pod& pod, const Symbol& replica_set) {
+  const std::string_view deployment = deploymentOf(pod);
+  return !deployment.empty() && deployment == withoutHash(replica_set.view()) &&
+         kubeapi::controllerOf(pod.meta)->name != replica_set;
+}
+
+std::vector<ServiceReplicas> serviceReplicasOf(const kubeapi::Pod& pod,
+                                               const WorkloadSelectors& services,
+                                               const ReplicaCounts& placed) {
+  std::vector<ServiceReplicas> all;
+  for (const kubeapi::Service* service : services.servicesOf(pod.meta.ns, pod.meta.labels)) {
+    if (all.size() == kMaxServicesOfPod) break;
+    if (hasReplicaLabel(*service->selector) ||
+        service->selector->size() >= PodCounters::kMaxShortLength)
+      continue;
+    // Outside a rollout, all pods of a Service get equal predicates, and so share one counter.
+    PodPredicate pods = serversWith(
+        *service->selector, pod.meta.ns,
+        placed.hasOtherRevision(pod) ? kubeapi::controllerOf(pod.meta)->name : Symbol());
+    if (std::ranges::count(all, pods, &ServiceReplicas::pods) == 0)
+      all.push_back({service->meta.name, std::move(pods)});
+  }
+  // A restore from a backup may create the pods before both their controller and their Service.
+  static const std::array<Symbol, 2> revision_labels = {"pod-template-hash",
+                                                        "controller-revision-hash"};
+  if (all.empty() && pod.meta.owners.empty()) {
+    for (const Symbol& key : revision_labels) {
+      if (const Symbol* hash = pod.meta.labels.find(key))
+        all.push_back({{}, serversWith(kubeapi::Labels({{key, *hash}}), pod.meta.ns, {})});
+    }
+  }
+  if (!all.empty() && !isLastingServer(pod)) all.clear();
+  return all;
+}
+
+}  // namespace stowage::scheduling

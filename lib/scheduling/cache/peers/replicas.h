@@ -1,0 +1,38 @@
+// Defines which pods are replicas of each other, for both the scheduler and the planner:
+//
+//   1. the pods of one ReplicaSet, StatefulSet or ReplicationController (replica_counts.h)
+//   2. for a pod without such siblings, the pods of each of its Services
+//
+// Pure functions.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "scheduling/cache/peers/pod_terms.h"
+
+namespace stowage::scheduling {
+
+class ReplicaCounts;
+class WorkloadSelectors;
+
+// Returns whether the pod can be a replica by the second rule. Gangs and batch pods gain nothing
+// from being apart, and pods that are about to go protect nobody.
+bool isLastingServer(const kubeapi::Pod& pod);
+// Returns whether the pod's replicas may form a quorum, which is lost with half of them.
+bool mayNeedMajority(const kubeapi::Pod& pod);
+// Returns the name of the Deployment, or of a similar owner of the pod's ReplicaSet, if any.
+std::string_view deploymentOf(const kubeapi::Pod& pod);
+// Returns whether the pod belongs to the same Deployment as that ReplicaSet, but not to the set.
+bool isOfOtherRevision(const kubeapi::Pod& pod, const Symbol& replica_set);
+
+struct ServiceReplicas {
+  Symbol service;  // It is empty for restored pods that are recognised by their revision.
+  PodPredicate pods;
+};
+// Returns the pod's replicas by the second rule. Each predicate also selects the pod itself.
+std::vector<ServiceReplicas> serviceReplicasOf(const kubeapi::Pod& pod,
+                                               const WorkloadSelectors& services,
+                                               const ReplicaCounts& placed);
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,18 @@
+// Predicts which nodes will be able to use a volume that is not provisioned yet. Pure.
+#pragma once
+
+#include <vector>
+
+#include "kubeapi/storage.h"
+
+namespace stowage::scheduling {
+
+// Returns the labels in which a node must equal the one for which the volume is provisioned.
+// `example` is another volume of the claim's class, and `csi` belongs to that node. Both may be
+// null.
+std::vector<base::Symbol> topologyKeysOfNewVolume(const kubeapi::PersistentVolumeClaim& claim,
+                                                  const base::Symbol& provisioner,
+                                                  const kubeapi::PersistentVolume* example,
+                                                  const kubeapi::CsiNode* csi);
+
+}  // namespace stowage::scheduling
