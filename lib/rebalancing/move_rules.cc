@@ -13,6 +13,7 @@
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/extenders/extender_interest.h"
 #include "snapshot/pod_moves.h"
+#include "snapshot/released_pods.h"
 
 namespace stowage::rebalancing {
 namespace {
@@ -261,19 +262,22 @@ std::optional<Reason> MoveRules::whyNotSpread(const kubeapi::Pod& pod, const Sym
     const kubeapi::NodePtr found = node(name);
     return planning::Place{name, found == nullptr ? Symbol() : conventions::zoneOf(*found)};
   };
-  const std::string key = snapshot::replicasKeyOf(pod);
-  planning::WorkloadSpread spread(pod);
-  spread.add(place_of(pod.spec.node_name));
-  for (const kubeapi::PodPtr& other : workloadOf(pod)) {
-    if (other->meta.uid != pod.meta.uid && node(other->spec.node_name) != nullptr &&
-        snapshot::replicasKeyOf(*other) == key)
-      spread.add(place_of(other->spec.node_name));
+  planning::ReplicaSpreads spreads;
+  const planning::Place from = place_of(pod.spec.node_name);
+  const planning::PodSpread* spread = spreads.add(pod, from);
+  if (spread == nullptr) return std::nullopt;
+  for (const kubeapi::PodPtr& other : snapshot_.objects.all<kubeapi::Pod>()) {
+    if (other->meta.ns == pod.meta.ns && other->meta.uid != pod.meta.uid &&
+        snapshot::isActive(*other) && !snapshot::releaseOf(*other) &&
+        node(other->spec.node_name) != nullptr)
+      spreads.add(*other, place_of(other->spec.node_name));
   }
-  const auto cause =
-      spread.brokenBy(place_of(pod.spec.node_name), place_of(to),
-                      planning::spreadRulesOf(firstProfile(), config_.rebalancing.relax, true));
+  spreads.addServices(snapshot_.objects);
+  const planning::SpreadRules rules =
+      planning::spreadRulesOf(firstProfile(), config_.rebalancing.relax, true);
+  const auto cause = spread->brokenBy(from, place_of(to), rules);
   if (!cause) return std::nullopt;
-  return Reason{*cause, spread.why(*cause, pod, place_of(to))};
+  return Reason{*cause, spread->why(*cause, from, place_of(to), rules)};
 }
 
 const config::Profile& MoveRules::firstProfile() const {

@@ -54,10 +54,11 @@ kubeapi::PodPtr withoutUnreadClaims(const kubeapi::PodPtr& pod,
 snapshot::Snapshot snapshotToPlanOn(snapshot::Snapshot snapshot) {
   snapshot.objects.sortByName();
   // The scheduler's record of recently arrived pods says nothing about the pods that a plan moves.
-  scheduling::SchedulerMemory avoided;
-  avoided.failures = std::move(snapshot.memory.failures);
-  avoided.avoided_by_all = std::move(snapshot.memory.avoided_by_all);
-  snapshot.memory = std::move(avoided);
+  scheduling::SchedulerMemory kept;
+  kept.failures = std::move(snapshot.memory.failures);
+  kept.avoided_by_all = std::move(snapshot.memory.avoided_by_all);
+  kept.departed = std::move(snapshot.memory.departed);
+  snapshot.memory = std::move(kept);
   return snapshot;
 }
 

@@ -28,9 +28,12 @@ class DrainReplay {
         evacuation_(objects_, simulation::optionsFor(scope.snapshot(), policy)),
         memory_(scope.snapshot()) {
     for (const Layout::Pod& pod : layout.pods()) {
-      if (pod.spread != nullptr) spreadOf(*pod.read).add(layout.nodes()[pod.home].place);
+      const Place& home = layout.nodes()[pod.home].place;
+      if (pod.read->spec.node_name == home.node)
+        by_uid_[pod.read->meta.uid] = spreads_.add(*pod.read, home);
     }
-    for (auto& [key, spread] : spreads_) spread.remember();
+    spreads_.addServices(objects_);
+    spreads_.remember();
   }
 
   DrainCheck run(const RemovalPlan& plan) {
@@ -52,10 +55,6 @@ class DrainReplay {
   }
 
  private:
-  WorkloadSpread& spreadOf(const kubeapi::Pod& pod) {
-    return spreads_.try_emplace(snapshot::replicasKeyOf(pod), pod).first->second;
-  }
-
   void placeHomelessPods() {
     for (const Move& move : evacuation_.placeWaitingPods()) memory_.add(*move.pod, move.to);
     for (const PricedNode& node : scope_.today().nodes) {
@@ -82,9 +81,10 @@ class DrainReplay {
       if (to.kind != from.kind) result_.other_kind = target;
       // Real replicas have labels. Without them, the simulated scheduler cannot spread the pods.
       if (move.pod->meta.labels.empty()) continue;
-      WorkloadSpread& spread = spreadOf(*move.pod);
-      result_.breaks_spread |= spread.brokenBy(from.place, to.place, spread_rules_).has_value();
-      spread.move(from.place, to.place);
+      PodSpread* spread = by_uid_[move.pod->meta.uid];
+      if (spread == nullptr) continue;
+      result_.breaks_spread |= spread->brokenBy(from.place, to.place, spread_rules_).has_value();
+      spread->move(from.place, to.place);
     }
     if (failure) result_.failures.push_back(std::move(*failure));
   }
@@ -95,7 +95,8 @@ class DrainReplay {
   const SpreadRules spread_rules_;
   Evacuation evacuation_;
   MemoryLoads memory_;
-  std::unordered_map<std::string, WorkloadSpread> spreads_;
+  ReplicaSpreads spreads_;
+  std::unordered_map<Symbol, PodSpread*> by_uid_;
   DrainCheck result_;
 };
 

@@ -3,18 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <string_view>
-
-#include "snapshot/pod_moves.h"
 
 namespace stowage::planning {
-namespace {
-
-constexpr std::array<std::string_view, 4> kWithoutQuorum = {"ReplicaSet", "ReplicationController",
-                                                            "Job", "CloneSet"};
-
-}  // namespace
 
 std::size_t WorkloadSpread::Domains::in(const Symbol& domain) const {
   const auto found = pods.find(domain);
@@ -33,13 +23,6 @@ bool WorkloadSpread::Domains::overflows(const Symbol& domain, std::size_t fatal)
   return then >= fatal && then > most();
 }
 
-// An operator's own kind, such as a StrimziPodSet, often runs a quorum.
-WorkloadSpread::WorkloadSpread(const kubeapi::Pod& example)
-    : is_shard_(snapshot::isGroupMember(example)),
-      needs_majority_(std::ranges::none_of(kWithoutQuorum, [&](std::string_view kind) {
-        return snapshot::isControlledBy(example, kind);
-      })) {}
-
 void WorkloadSpread::add(const Place& place) {
   ++pods_;
   ++nodes_.pods[place.node];
@@ -48,7 +31,7 @@ void WorkloadSpread::add(const Place& place) {
 
 void WorkloadSpread::move(const Place& from, const Place& to) {
   if (--nodes_.pods[from.node] == 0) nodes_.pods.erase(from.node);
-  --zones_.pods[from.zone];
+  if (--zones_.pods[from.zone] == 0) zones_.pods.erase(from.zone);
   --pods_;
   add(to);
 }
@@ -72,13 +55,13 @@ std::optional<Cause> WorkloadSpread::brokenBy(const Place& from, const Place& to
   return std::nullopt;
 }
 
-std::string WorkloadSpread::why(Cause cause, const kubeapi::Pod& pod, const Place& to) const {
+std::string WorkloadSpread::why(Cause cause, const Place& to) const {
   const bool of_zone = cause == Cause::kZones;
   const std::size_t then = 1 + (of_zone ? zones_.in(to.zone) : nodes_.in(to.node));
   const std::string zone = to.zone.empty() ? "on nodes without a zone" : "in zone " + to.zone.str();
   return fmt::format("{} pods of {} would run {}",
-                     then == pods_ ? "all" : fmt::format("{} of the {}", then, pods_),
-                     snapshot::replicasKeyOf(pod), of_zone ? zone : "on " + to.node.str());
+                     then == pods_ ? "all" : fmt::format("{} of the {}", then, pods_), name_,
+                     of_zone ? zone : "on " + to.node.str());
 }
 
 }  // namespace stowage::planning

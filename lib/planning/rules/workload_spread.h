@@ -4,7 +4,9 @@
 
 #include <cstddef>
 #include <optional>
+#include <string>
 #include <unordered_map>
+#include <utility>
 
 #include "planning/rules/disruption_rules.h"
 
@@ -25,8 +27,14 @@ struct SpreadRules {
 
 class WorkloadSpread {
  public:
-  // For the pods with the snapshot::replicasKeyOf() of `example`.
-  explicit WorkloadSpread(const kubeapi::Pod& example);
+  // `name` is a text such as "ReplicaSet shop/web".
+  WorkloadSpread(std::string name, bool needs_majority, bool is_shard)
+      : name_(std::move(name)), is_shard_(is_shard), needs_majority_(needs_majority) {}
+
+  [[nodiscard]] const std::string& name() const { return name_; }
+  [[nodiscard]] std::size_t pods() const { return pods_; }
+  [[nodiscard]] bool isOnOneNode() const { return nodes_.pods.size() == 1; }
+  [[nodiscard]] bool isInOneZone() const { return zones_.pods.size() == 1; }
 
   void add(const Place& place);
   void move(const Place& from, const Place& to);
@@ -38,7 +46,7 @@ class WorkloadSpread {
   [[nodiscard]] std::optional<Cause> brokenBy(const Place& from, const Place& to,
                                               const SpreadRules& rules) const;
   // Returns a message such as "all pods of ReplicaSet shop/web would run on n1".
-  [[nodiscard]] std::string why(Cause cause, const kubeapi::Pod& pod, const Place& to) const;
+  [[nodiscard]] std::string why(Cause cause, const Place& to) const;
 
  private:
   struct Domains {
@@ -52,6 +60,7 @@ class WorkloadSpread {
     [[nodiscard]] bool overflows(const Symbol& domain, std::size_t fatal) const;
   };
 
+  std::string name_;
   bool is_shard_;
   bool needs_majority_;
   std::size_t pods_ = 0;

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "conventions/node_labels.h"
-#include "kubeapi/owners.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/plugins/pod_topology_spread/pod_topology_spread_args.h"
 #include "scheduling/scheduler.h"
@@ -89,11 +88,12 @@ Layout::Layout(const SavingScope& scope, const scheduling::Profile& profile)
   view_ = &evacuation_.scheduler().view();
   addNodes(scope);
   addPods(scope);
+  spreads_.addServices(scope.objects());
   const bool counts_usage = addUsage(scope);
   indexRoom(scheduling::Prices(scope.prices()), counts_usage);
   // The rebalancer may stop after any move. A drain by hand is judged by its result.
   if (scope.options().rebalancer != nullptr) return;
-  for (auto& [key, spread] : spreads_) spread.remember();
+  spreads_.remember();
 }
 
 void Layout::addNodes(const SavingScope& scope) {
@@ -142,10 +142,8 @@ void Layout::addPods(const SavingScope& scope) {
     pod.shape = pod.profile->acquireShape(*snapshot::recreated(*pod.replacement, 0));
     for (const auto& [name, amount] : pod.shapeOf().spec.amounts)
       pod.size += prices.weightOf(name.view()) * static_cast<double>(amount);
-    if (kubeapi::controllerOf(read->meta) != nullptr && read->spec.node_name == known->node->name) {
-      pod.spread = &spreads_.try_emplace(snapshot::replicasKeyOf(*read), *read).first->second;
-      pod.spread->add(nodes_[home].place);
-    }
+    if (read->spec.node_name == known->node->name)
+      pod.spread = spreads_.add(*read, nodes_[home].place);
     nodes_[home].pods.push_back(static_cast<PodId>(pods_.size()));
     pods_.push_back(std::move(pod));
   }

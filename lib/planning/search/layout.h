@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "planning/cost/saving.h"
-#include "planning/rules/workload_spread.h"
+#include "planning/rules/replica_spreads.h"
 #include "planning/search/evacuation.h"
 #include "planning/search/room_index.h"
 #include "scheduling/algorithm/cluster_view.h"
@@ -53,7 +53,7 @@ class Layout {
     bool may_block_replacement = false;
     // Its filters depend only on free resources and on the anti-affinity of other pods.
     bool needs_only_room = false;
-    WorkloadSpread* spread = nullptr;  // null: it has no controller, or has only just been placed
+    PodSpread* spread = nullptr;  // null: it has no controller, or has only just been placed
     scheduling::ProfileRunner* profile = nullptr;
     scheduling::ShapeId shape = scheduling::kNoShape;
     // The cache holds `running` on the original node, and `replacement` on any other.
@@ -114,7 +114,7 @@ class Layout {
   const scheduling::ClusterView* view_ = nullptr;
   std::vector<Node> nodes_;
   std::vector<Pod> pods_;
-  std::unordered_map<std::string, WorkloadSpread> spreads_;  // by snapshot::replicasKeyOf()
+  ReplicaSpreads spreads_;
   std::unique_ptr<RoomIndex> room_;
   std::vector<scheduling::ProfileRunner*> profiles_;
   bool cordons_ = false;

@@ -140,9 +140,14 @@ bool PlanConstraints::crowdsFollowers(const Layout::Pod& pod, NodeId node) const
          (has_followed_pod_[pod.home] && conventions::isFollowed(*pod.read));
 }
 
+std::string PlanConstraints::whyRoomIsNeeded(const Layout::Pod& pod, NodeId node) const {
+  return node == pod.home ? "" : scheduling::whyRoomIsNeeded(layout_.view(), pod.shapeOf(), node);
+}
+
 bool PlanConstraints::crowds(PodId pod, NodeId node) const {
   return crowdsFollowers(layout_.pods()[pod], node) || overcommits(layout_.pods()[pod], node) ||
-         strandsAccelerators(layout_.pods()[pod], node);
+         strandsAccelerators(layout_.pods()[pod], node) ||
+         !whyRoomIsNeeded(layout_.pods()[pod], node).empty();
 }
 
 bool PlanConstraints::overloadsMemory(PodId id, NodeId node) const {
@@ -215,11 +220,13 @@ std::string PlanConstraints::why(PodId id, const Refusal& refusal) const {
       if (crowdsFollowers(pod, refusal.target))
         return fmt::format("the free capacity of {} is left for pods that must follow a pod there",
                            name);
+      if (std::string why = whyRoomIsNeeded(pod, refusal.target); !why.empty()) return why;
       return overcommits(pod, refusal.target)
                  ? fmt::format("{} is full if pods without requests count 100m and 200Mi", name)
                  : fmt::format("it would use capacity that the free GPUs of {} need", name);
     default:
-      return pod.spread->why(refusal.cause, *pod.read, target.place);
+      return pod.spread->why(refusal.cause, layout_.nodes()[pod.node].place, target.place,
+                             spread_rules_);
   }
 }
 

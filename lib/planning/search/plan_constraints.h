@@ -5,6 +5,7 @@
 //   the preferences of pods stay satisfied                   check()
 //   pods keep their platform and capacity type               closedFor()
 //   pods without requests and free GPUs keep their share     brokenBy()
+//   node-bound pods keep room to return and to grow          brokenBy()
 //   no node gets more memory usage than it can hold          brokenBy()
 //
 // Spare capacity concerns the whole plan, and is checked in headroom.h.
@@ -42,8 +43,8 @@ class PlanConstraints {
   // Returns why the plan must keep the pod off the node, for reasons that no scheduler knows.
   [[nodiscard]] std::optional<Cause> closedFor(PodId pod, NodeId node) const;
   [[nodiscard]] bool limitsFullness() const { return options_.max_fullness < 1; }
-  // Whether the pod would take the share of pods without requests, of free GPUs, or of pods
-  // that must follow another pod.
+  // Whether the pod would take the share of pods without requests, of free GPUs, of node-bound
+  // pods, or of pods that must follow another pod.
   [[nodiscard]] bool crowds(PodId pod, NodeId node) const;
   // Whether the node would lack memory if each pod counts with its request or its higher usage.
   [[nodiscard]] bool overloadsMemory(PodId pod, NodeId node) const;
@@ -56,6 +57,7 @@ class PlanConstraints {
 
  private:
   [[nodiscard]] std::string whyNotBeside(PodId pod, NodeId node);
+  [[nodiscard]] std::string whyRoomIsNeeded(const Layout::Pod& pod, NodeId node) const;
   [[nodiscard]] bool exceedsFullness(const Layout::Pod& pod, NodeId node) const;
   [[nodiscard]] bool overcommits(const Layout::Pod& pod, NodeId node) const;
   [[nodiscard]] bool strandsAccelerators(const Layout::Pod& pod, NodeId node) const;

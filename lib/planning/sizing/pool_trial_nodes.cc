@@ -121,7 +121,7 @@ void PoolTrial::removeNodes() {
   for (const auto& [home, node] : successors_) {
     while (!nodes[node].pods.empty()) {
       const Id id = nodes[node].pods.back();
-      if (WorkloadSpread* spread = cluster_.pods()[id].spread)
+      if (PodSpread* spread = cluster_.pods()[id].spread)
         spread->move(nodes[node].place, nodes[home].place);
       cluster_.unplace(id);
     }

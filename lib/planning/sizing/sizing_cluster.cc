@@ -73,7 +73,8 @@ SizingCluster::SizingCluster(const SavingScope& scope, std::span<const NodePool>
     const auto home = homes.find(pod->spec.node_name);
     if (home != homes.end() && snapshot::isActive(*pod)) addPod(pod, home->second);
   }
-  for (auto& [key, spread] : spreads_) spread.remember();
+  spreads_.addServices(scope.objects());
+  spreads_.remember();
 }
 
 void SizingCluster::addPod(const kubeapi::PodPtr& object, Id home) {
@@ -87,10 +88,7 @@ void SizingCluster::addPod(const kubeapi::PodPtr& object, Id home) {
                    stowage_.acquireShape(*recreated), home});
   if (home == kNone) return;
   place(pods_.size() - 1, home);
-  if (snapshot::mobilityOf(*object) == snapshot::Mobility::kEnds) return;
-  pods_.back().spread =
-      &spreads_.try_emplace(snapshot::replicasKeyOf(*object), *object).first->second;
-  pods_.back().spread->add(nodes_[home].place);
+  pods_.back().spread = spreads_.add(*object, nodes_[home].place);
 }
 
 void SizingCluster::count(const PodDemand& demand, Id node) {

@@ -10,7 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "planning/rules/workload_spread.h"
+#include "planning/rules/replica_spreads.h"
 #include "planning/sizing/node_pool.h"
 #include "planning/sizing/pod_demand.h"
 #include "scheduling/framework/profile_runner.h"
@@ -43,7 +43,7 @@ class SizingCluster {
     scheduling::ShapeId shape = scheduling::kNoShape;
     Id home = kNone;  // kNone if it is pending, or its node has failed
     Id node = kNone;
-    WorkloadSpread* spread = nullptr;  // null without a home or a controller
+    PodSpread* spread = nullptr;  // null without a home or a controller
   };
   enum class Scheduler : std::uint8_t { kStowage, kKubeScheduler };
 
@@ -90,7 +90,7 @@ class SizingCluster {
   std::vector<Node> nodes_;
   std::vector<Pod> pods_;
   std::unordered_map<placement::NodeIndex, Id> by_index_;
-  std::unordered_map<std::string, WorkloadSpread> spreads_;
+  ReplicaSpreads spreads_;
   std::size_t effort_ = 0;
 };
 

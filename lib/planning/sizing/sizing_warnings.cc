@@ -174,7 +174,6 @@ SizingWarnings::SizingWarnings(const SizingCluster& cluster, const PodRelations&
                         autoscaler->target_name.view())] = autoscaler->max_replicas;
   }
   for (const SizingCluster::Pod& pod : cluster.pods()) {
-    ++replicas_[pod.spread];
     const auto growth = growth_.find(snapshot::workloadNameOf(*pod.object));
     if (growth != growth_.end()) --growth->second;
   }
@@ -192,7 +191,7 @@ void SizingWarnings::addLosses(const PoolTrial& trial, Recommendation& recommend
     const SizingCluster::Pod& pod = cluster_.pods()[id];
     const std::string workload = snapshot::workloadNameOf(*pod.object);
     const bool is_interrupted = pod.spread == nullptr || isBatchPod(*pod.object);
-    const bool is_single = !is_interrupted && replicas_.at(pod.spread) == 1;
+    const bool is_single = !is_interrupted && pod.spread->podsOfController() == 1;
     recommendation.interrupted_pods += is_interrupted ? 1 : 0;
     if (is_single || pod.spread == nullptr) outages.insert(workload);
     const std::vector<LossOfPod> losses = dataLossesOf(*pod.object, objects);
@@ -247,7 +246,7 @@ std::vector<const char*> SizingWarnings::restartRisksOf(SizingCluster::Id id) co
     risks.push_back("Pods without a controller are not recreated");
   } else if (isBatchPod(pod)) {
     risks.push_back("Running jobs lose their progress, and may fail");
-  } else if (replicas_.at(placed.spread) == 1) {
+  } else if (placed.spread->podsOfController() == 1) {
     risks.push_back("Single replicas are down while they restart");
   }
   if (conventions::optOutOf(pod, cluster_.scope().snapshot().taken))

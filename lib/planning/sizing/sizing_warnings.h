@@ -33,7 +33,6 @@ class SizingWarnings {
   const SizingCluster& cluster_;
   const PodRelations& relations_;
   const simulation::EvictionApi evictions_;
-  std::unordered_map<const WorkloadSpread*, int> replicas_;
   // How many more pods the HorizontalPodAutoscaler of each workload may add.
   std::unordered_map<std::string, std::int64_t> growth_;
 };

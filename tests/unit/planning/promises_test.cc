@@ -310,6 +310,41 @@ TEST_P(Plans, LeaveTheCapacityBesideAFollowedPod) {
   EXPECT_THAT(reasons(), Contains(HasSubstr("must follow")));
 }
 
+TEST_P(Plans, LeaveRoomForANodeBoundPodToGrow) {
+  add({"disk", "n1"}, 4);
+  run("db", {"disk"}, wanting("2").nodeSelector(kHost, "disk"), "StatefulSet");
+  run("web", {"n1"}, marked(wanting("1501m")));
+  EXPECT_THAT(plan(), IsEmpty());
+  EXPECT_THAT(reasons(), Contains(HasSubstr("left for pods that can run only there")));
+  run("web", {"n1"}, marked(wanting("1500m")));
+  EXPECT_THAT(plan(), ElementsAre("n1"));
+}
+
+TEST_P(Plans, LeaveRoomForAPodThatOnlyTheSchedulerRemembers) {
+  add({"disk", "n1"}, 4);
+  run("cache", {"disk"}, wanting("1").annotation("stowage.dev/movable", "false"));
+  run("web", {"n1"}, marked(wanting("1")));
+  EXPECT_THAT(plan(), ElementsAre("n1"));
+  PodBuilder stopped = wanting("2").owner("Cluster", "db").nodeSelector(kHost, "disk").node("disk");
+  stopped.edit().meta.owners.front().api_version = "example.com/v1";
+  snapshot_.memory.departed = {stopped};
+  EXPECT_THAT(plan(), IsEmpty());
+}
+
+TEST_P(Plans, KeepThePodsOfAServiceApartIfEachHasItsOwnController) {
+  add({"n1", "n2", "n3"}, 16);
+  for (const std::string node : {"n1", "n2", "n3"})
+    run("db-" + node, {node}, marked(wanting("1")).label("cluster", "db"), "StatefulSet");
+  EXPECT_THAT(plan(), SizeIs(2));
+  kubeapi::Service service;
+  service.meta.ns = "default";
+  service.meta.name = "db";
+  service.selector = testing::labels({{"cluster", "db"}});
+  snapshot_.objects.put(std::make_shared<const kubeapi::Service>(service));
+  EXPECT_THAT(plan(), IsEmpty());
+  EXPECT_THAT(reasons(), Each(HasSubstr("2 of the 3 pods of Service default/db")));
+}
+
 TEST_P(Plans, NameADaemonSetThatLosesItsLastPod) {
   add({"n1", "n2", "edge"}, 4);
   run("web", {"n1", "n2"}, wanting("3"));

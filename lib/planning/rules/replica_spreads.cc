@@ -1,0 +1,123 @@
+#include "planning/rules/replica_spreads.h"
+
+#include <fmt/format.h>
+
+#include <unordered_set>
+#include <utility>
+
+#include "scheduling/cache/peers/replica_counts.h"
+#include "scheduling/cache/peers/replicas.h"
+#include "scheduling/cache/peers/selector_index.h"
+#include "scheduling/cache/peers/workload_selectors.h"
+#include "snapshot/pod_moves.h"
+
+namespace stowage::planning {
+namespace {
+
+std::string nameOfReplicas(const scheduling::ServiceReplicas& replicas, const Symbol& ns) {
+  if (!replicas.service.empty())
+    return fmt::format("Service {}/{}", ns.view(), replicas.service.view());
+  const Symbol& hash = replicas.pods.terms.front().selector->requirements.front().values.front();
+  return fmt::format("revision {}/{}", ns.view(), hash.view());
+}
+
+}  // namespace
+
+void PodSpread::move(const Place& from, const Place& to) {
+  controller_->move(from, to);
+  for (WorkloadSpread* service : counting_services_) service->move(from, to);
+}
+
+std::optional<Cause> PodSpread::brokenBy(const Place& from, const Place& to,
+                                         const SpreadRules& rules) const {
+  if (const auto cause = controller_->brokenBy(from, to, rules)) return cause;
+  for (const WorkloadSpread* service : limiting_services_) {
+    if (const auto cause = service->brokenBy(from, to, rules)) return cause;
+  }
+  return std::nullopt;
+}
+
+std::string PodSpread::why(Cause cause, const Place& from, const Place& to,
+                           const SpreadRules& rules) const {
+  if (controller_->brokenBy(from, to, rules) != cause) {
+    for (const WorkloadSpread* service : limiting_services_) {
+      if (service->brokenBy(from, to, rules) == cause) return service->why(cause, to);
+    }
+  }
+  return controller_->why(cause, to);
+}
+
+PodSpread* ReplicaSpreads::add(const kubeapi::Pod& pod, const Place& place) {
+  PodSpread& spread = pods_.emplace_back();
+  spread.pod_ = &pod;
+  spread.home_ = place;
+  const std::string key = snapshot::replicasKeyOf(pod);
+  if (key.empty()) return nullptr;
+  spread.controller_ =
+      &workloads_
+           .try_emplace(key, key, scheduling::mayNeedMajority(pod), snapshot::isGroupMember(pod))
+           .first->second;
+  spread.controller_->add(place);
+  return &spread;
+}
+
+void ReplicaSpreads::addServices(const snapshot::ClusterObjects& objects) {
+  struct Members {
+    scheduling::PodPredicate pods;
+    WorkloadSpread* spread;
+  };
+  scheduling::WorkloadSelectors services;
+  for (const kubeapi::ServicePtr& service : objects.all<kubeapi::Service>())
+    services.apply(kubeapi::ObjectChange<kubeapi::Service>{nullptr, service});
+  scheduling::ReplicaCounts placed;
+  for (const PodSpread& each : pods_) placed.podPlaced(*each.pod_, 0);
+
+  std::deque<Members> all;
+  scheduling::SelectorIndex<Members> index;
+  for (PodSpread& each : pods_) {
+    const kubeapi::Pod& pod = *each.pod_;
+    if (placed.siblingsOf(pod) != nullptr && each.podsOfController() > 1) continue;
+    const bool needs_majority = scheduling::mayNeedMajority(pod);
+    for (scheduling::ServiceReplicas& replicas :
+         scheduling::serviceReplicasOf(pod, services, placed)) {
+      const std::string name = nameOfReplicas(replicas, pod.meta.ns);
+      const auto [entry, is_new] = workloads_.try_emplace(
+          fmt::format("{} {} {}", name, replicas.pods.revision.view(), needs_majority), name,
+          needs_majority, false);
+      each.limiting_services_.push_back(&entry->second);
+      if (!is_new) continue;
+      all.push_back({std::move(replicas.pods), &entry->second});
+      index.insert(&all.back(), all.back().pods.terms.front());
+    }
+  }
+  const scheduling::NamespaceLabels no_namespaces;
+  for (PodSpread& each : pods_) {
+    index.candidates(each.pod_->meta.ns, each.pod_->meta.labels, [&](const Members& members) {
+      if (!scheduling::selects(members.pods, *each.pod_, no_namespaces)) return;
+      members.spread->add(each.home_);
+      each.counting_services_.push_back(members.spread);
+    });
+  }
+}
+
+void ReplicaSpreads::remember() {
+  for (auto& [key, spread] : workloads_) spread.remember();
+}
+
+std::vector<const WorkloadSpread*> ReplicaSpreads::replicated() const {
+  std::vector<const WorkloadSpread*> found;
+  std::unordered_set<std::string_view> names;
+  const auto add_once = [&](const WorkloadSpread* spread) {
+    if (spread->pods() > 1 && names.insert(spread->name()).second) found.push_back(spread);
+  };
+  for (const PodSpread& each : pods_) {
+    if (each.controller_ != nullptr && each.podsOfController() > 1) {
+      add_once(each.controller_);
+    } else {
+      for (const WorkloadSpread* service : each.limiting_services_) add_once(service);
+    }
+  }
+  return found;
+}
+
+}  // namespace stowage::planning
