@@ -47,5 +47,6 @@ std::optional<Cause> brokenDevicePlugin(const StuckPod& stuck);
 std::optional<Cause> stuckRollout(const StuckPod& stuck);
 std::optional<Cause> fullNodeOfDaemon(const StuckPod& stuck);
 std::optional<Cause> fullNodeOfFollowedPod(const StuckPod& stuck);
+std::optional<Cause> fullNodeOfNodeBoundPod(const StuckPod& stuck);
 
 }  // namespace stowage::explain

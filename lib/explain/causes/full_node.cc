@@ -2,16 +2,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <tuple>
+#include <array>
 
-#include "conventions/pod_marks.h"
-#include "explain/bound_pods.h"
-#include "explain/causes/causes.h"
-#include "explain/node_distance.h"
+#include "explain/causes/neighbours.h"
 #include "explain/object_text.h"
-#include "explain/sandbox.h"
 #include "explain/workload.h"
-#include "kubeapi/owners.h"
 #include "shell/command.h"
 
 namespace stowage::explain {
@@ -22,80 +17,9 @@ using kubeapi::PodPtr;
 
 constexpr std::int32_t kNodeCritical = 2'000'001'000;  // The priority of system-node-critical.
 
-// The proposed `kubectl delete` ignores PodDisruptionBudgets, so they are checked here.
-bool isGuardedByBudget(const ClusterFacts& facts, const Pod& pod, std::size_t deletions) {
-  return std::ranges::any_of(facts.objects().all<kubeapi::PodDisruptionBudget>(),
-                             [&](const auto& budget) {
-                               return budget->meta.ns == pod.meta.ns && budget->selector &&
-                                      kubeapi::matches(*budget->selector, pod.meta.labels) &&
-                                      std::cmp_less(budget->disruptions_allowed, deletions);
-                             });
-}
-
-// Only the pods of ReplicaSets qualify. Others have an identity, or work that would be lost.
-bool canMoveAway(const Pod& pod) {
-  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
-  return owner != nullptr && owner->kind.view() == "ReplicaSet" && !pod.meta.deletion_time &&
-         conventions::volumeWithData(pod) == nullptr &&
-         !conventions::optOutOf(pod, std::nullopt).has_value();
-}
-
-// Returns the pods whose move would help. Those that free most of the missing capacity come first.
-// Ties go to the lower priority, and then to the smaller pod.
-std::vector<PodPtr> podsToMove(const NodeFacts& node, const std::vector<Shortage>& lacks) {
-  const auto rank = [&](const PodPtr& pod) {
-    const NodeFacts alone = factsOf(node.node, {pod}, node.features);
-    double freed = 0;
-    double size = 0;
-    for (const auto& [resource, amount] : alone.requested) {
-      const auto lack = std::ranges::find(lacks, resource, &Shortage::resource);
-      if (lack == lacks.end()) continue;
-      const double part =
-          static_cast<double>(amount) / static_cast<double>(lack->asked - lack->free);
-      freed += std::min(part, 1.0);
-      size += part;
-    }
-    return std::tuple(-freed, pod->spec.priority, size);
-  };
-  std::vector<PodPtr> pods = node.pods;
-  std::erase_if(pods, [&](const PodPtr& each) {
-    return !canMoveAway(*each) || std::get<0>(rank(each)) >= 0;
-  });
-  std::ranges::stable_sort(pods, {}, rank);
-  return pods;
-}
-
-// Returns the replacement that the ReplicaSet would create. It avoids the pod's current node, as if
-// that node were cordoned.
-std::shared_ptr<Pod> replacementOf(const Pod& pod) {
-  auto next = std::make_shared<Pod>(*asPending(pod));
-  next->meta.name = pod.meta.name.str() + "-next";
-  next->meta.uid = pod.meta.uid.str() + "-next";
-  next->spec.preempt_never = true;
-  kubeapi::NodeSelector allowed =
-      next->spec.affinity.node_required.value_or(kubeapi::NodeSelector());
-  if (allowed.terms.empty()) allowed.terms.emplace_back();
-  for (auto& term : allowed.terms)
-    term.match_fields.push_back(
-        {"metadata.name", kubeapi::SelectorOperator::kNotIn, {pod.spec.node_name}});
-  next->spec.affinity.node_required = std::move(allowed);
-  return next;
-}
-
-// Returns nullopt if the pod's replacement fits on no other node.
-std::optional<Remedy> moveAway(const StuckPod& stuck, const kubeapi::Node& from,
-                               const PodPtr& pod) {
-  const PodPtr next = replacementOf(*pod);
-  const Symbol to = stuck.cluster.inspect(next, from.meta.name).chosen;
-  if (to.empty()) return std::nullopt;
-  auto placed = std::make_shared<Pod>(*next);
-  placed->spec.node_name = to;
-  Remedy remedy;
-  remedy.kind = "move";
-  remedy.harm = Harm::kOtherPods;
-  remedy.cost = 3;
-  remedy.objects = {kubeapi::ObjectChange<Pod>{pod, nullptr},
-                    kubeapi::ObjectChange<Pod>{nullptr, placed}};
+Remedy moveAway(const StuckPod& stuck, const kubeapi::Node& from, NeighbourMove move) {
+  Remedy remedy = std::move(move.remedy);
+  const PodPtr& pod = move.pod;
   const std::string_view node = from.meta.name.view();
   const shell::Command deletion =
       shell::kubectl("delete pod").arg(pod->meta.name.view()).inNamespace(pod->meta.ns.view());
@@ -103,7 +27,8 @@ std::optional<Remedy> moveAway(const StuckPod& stuck, const kubeapi::Node& from,
       Subject::kCluster,
       fmt::format(
           "move pod {} away: {}delete the pod; its ReplicaSet starts another, which fits on {}",
-          podName(*pod), from.unschedulable ? "" : fmt::format("cordon {} and ", node), to.view()),
+          podName(*pod), from.unschedulable ? "" : fmt::format("cordon {} and ", node),
+          move.to.view()),
       deletion.text()};
   if (from.unschedulable) return remedy;
   // Without a cordon, the replacement could take the freed capacity. DaemonSet pods tolerate the
@@ -122,20 +47,13 @@ std::optional<Remedy> moveAway(const StuckPod& stuck, const kubeapi::Node& from,
 // Returns no remedies if a few moves cannot free enough capacity.
 Remedies movesFrom(const StuckPod& stuck, const NodeFacts& node,
                    const std::vector<Shortage>& lacks) {
-  constexpr std::size_t kMaxTriedPods = 16;
+  // Other pods have an identity, or work that would be lost.
+  constexpr std::array<std::string_view, 1> kKinds = {"ReplicaSet"};
   constexpr std::size_t kMaxMoves = 3;
-  const std::vector<PodPtr> pods = podsToMove(node, lacks);
-  Sandbox box(stuck.cluster, stuck.pod, node);
   Remedies moves;
-  for (std::size_t i = 0; i < std::min(pods.size(), kMaxTriedPods) && moves.size() < kMaxMoves;
-       ++i) {
-    if (isGuardedByBudget(stuck.facts, *pods[i], moves.size() + 1)) continue;
-    std::optional<Remedy> move = moveAway(stuck, *node.node, pods[i]);
-    if (!move) continue;
-    box.apply(moves.emplace_back(std::move(*move)));
-    if (!box.inspect().chosen.empty()) return moves;
-  }
-  return {};
+  for (NeighbourMove& move : neighboursToMove(stuck, node, lacks, kKinds, kMaxMoves))
+    moves.push_back(moveAway(stuck, *node.node, std::move(move)));
+  return moves;
 }
 
 void makeNodeCritical(Pod& pod) {

@@ -165,6 +165,11 @@ std::optional<Cause> stuckRollout(const StuckPod& stuck) {
   cause.sentence = waits + ", and the rollout keeps them until a new pod is ready";
   if (stuck.only_sentence) return cause;
   cause.attempts.push_back({target, {stopOldPodsFirst(stuck, *workload, revisions, *target)}});
+  if (workload->kind != "Deployment") return cause;
+  if (const std::optional<Cause> full = fullNodeOfNodeBoundPod(stuck)) {
+    cause.attempts.insert(cause.attempts.end(), full->attempts.begin(), full->attempts.end());
+    cause.notes = full->notes;
+  }
   return cause;
 }
 

@@ -65,6 +65,30 @@ TEST_F(Causes, ADaemonOnAFullNodeGetsTheRoomOfAnotherPod) {
               AllOf(StartsWith("move pod"), Not(HasSubstr("cordon"))));
 }
 
+TEST_F(Causes, APodWithALocalVolumeIsToldWhichNeighboursToMove) {
+  add(worker("n1"));
+  add(worker("n2"));
+  addLocalVolume(kHost, "n1");
+  add(makePod("bare").cpu("3").node("n1"));
+  for (const char* name : {"a", "b", "c", "d"}) add(web(name, 1).cpu("250m").node("n1"));
+  EXPECT_THAT(textsOf(explainPod("db-0")), Contains(HasSubstr("workload of default/a is down")));
+  add(web("e", 1).node("n2"));
+  const Explanation found = explainPod("db-0");
+  EXPECT_EQ(found.proposals.at(0).steps.at(0).command,
+            "kubectl cordon n1 && kubectl delete pod a b c d -n default");
+  EXPECT_EQ(found.proposals.at(0).steps.at(1).command, "kubectl uncordon n1");
+}
+
+TEST_F(Causes, NeighboursThatCannotMoveSafelyAreNamedWithoutACommand) {
+  add(worker("n1"));
+  add(worker("n2"));
+  addLocalVolume(kHost, "n1");
+  add(makePod("bare").cpu("4").node("n1"));
+  const Explanation found = explainPod("db-0");
+  EXPECT_THAT(found.notes, Contains(AllOf(HasSubstr("only on n1"), HasSubstr("default/bare"))));
+  EXPECT_THAT(textsOf(found), Each(Not(StartsWith("move"))));
+}
+
 TEST_F(Causes, NoPodMovesThatLosesDataOrRoomOrBreaksItsBudget) {
   const auto proposals = [&] { return textsOf(explainPod("agent")); };
   const auto only_priority = ElementsAre(HasSubstr("priority class"));
