@@ -21,6 +21,7 @@ std::vector<CheckFinding> checkPodsAndNodes(const CheckInput& input,
   checkStarvingPods(input, snapshot, findings);
   checkPreemption(input, snapshot, findings);
   checkFullNodes(input, snapshot, findings);
+  checkPlacementRisks(snapshot, findings);
   if (findings.empty())
     findings.push_back({Severity::kGood, "objects",
                         fmt::format("nothing is wrong with {} and {}",

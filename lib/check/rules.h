@@ -32,6 +32,7 @@ void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot
                      std::vector<CheckFinding>& out);
 void checkFullNodes(const CheckInput& input, const snapshot::Snapshot& snapshot,
                     std::vector<CheckFinding>& out);
+void checkPlacementRisks(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkMissingSchedulers(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkNodes(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkDuplicateSchedulers(const std::vector<kubeapi::EventPtr>& scheduled,

@@ -53,6 +53,14 @@ std::vector<RequiredPermission> needsOfEveryScheduler() {
           {"list", "batch", "jobs", "counting failed indexes for gangs", kPodGroups}};
 }
 
+void addWorkloadNeeds(std::vector<RequiredPermission>& needs) {
+  for (const auto& [group, resource] :
+       {std::pair("", "services"), {"apps", "replicasets"}, {"apps", "statefulsets"}})
+    needs.push_back({"list", group, resource, "replicas and node-bound pods",
+                     "scheduler.rbac.defaultSpreading=on", false, resource,
+                     "replicas can share a node, and a stopped database can lose its room"});
+}
+
 void addDeviceNeeds(std::vector<RequiredPermission>& needs) {
   for (const char* resource :
        {"resourceclaims", "resourceslices", "deviceclasses", "devicetaintrules"})
@@ -135,6 +143,7 @@ std::vector<RequiredPermission> needsOf(const base::Result<config::SchedulerConf
                                         bool serves_webhook) {
   using config::RebalancingMode;
   std::vector<RequiredPermission> needs = needsOfEveryScheduler();
+  addWorkloadNeeds(needs);
   addDeviceNeeds(needs);
   const RebalancingMode mode = config ? config->rebalancing.mode : RebalancingMode::kDisabled;
   if (mode == RebalancingMode::kEnabled) {

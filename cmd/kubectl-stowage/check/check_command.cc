@@ -36,6 +36,7 @@ CommandText CheckCommand::text() const {
       "  - what does not work on AKS Automatic, EKS Auto Mode and GKE Autopilot\n"
       "  - pods that were released from their ReplicaSet and that no scheduler manages\n"
       "  - pods that kubelets rejected, and workloads that Stowage cannot preempt reliably\n"
+      "  - pods that lack room on their only node, and replicas that all share one node\n"
       "  - DaemonSets that could not roll out, and nodes that throttle image pulls\n"
       "On a live cluster, it ends with the helm command that turns Stowage on everywhere.\n"
       "Exit codes: 0 no problem was found; 1 a problem was found; 2 the check could not run."};
