@@ -14,7 +14,7 @@ readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3 1.38.0-rc.0}"
 readonly SYSTEMS='etcd valkey postgresql zookeeper'
-readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults restores soak shared nodes warm plans rebalance rebalance-tsan webhook gangs claims kueue snapshot report demo install image trivy e2e twice package arm64 publish site scenarios older)
+readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults restores soak shared nodes warm placement plans rebalance rebalance-tsan webhook gangs claims kueue snapshot report demo install image trivy e2e twice package arm64 publish site scenarios older)
 
 usage() {
   cat <<HELP
@@ -44,6 +44,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   shared   301 freed slots, 30 new nodes and 43 preemptions beside kube-scheduler, each with a control
   nodes    a bad node that moves around for ten minutes (STOWAGE_BAD_NODE_SECONDS), by a random seed
   warm     200 Deployments, restarted while a tenth of the nodes is replaced
+  placement  5,000 random stories, each with Packing and with the default scores of kube-scheduler
   plans    a judge checks the promises of plans on 2,000 random clusters, and recommended node sizes on 300
   rebalance  20,000 random stories; 50 killed leaders, and 90 seconds without the API server; pool upgrades;
              100 spread nodes are emptied: beside the real descheduler, and with the real Karpenter
@@ -161,6 +162,7 @@ prepare() {
     twice) make image ;;
     cel | allocator) build "stowage_$1_oracle_test" ;;
     model | lives) build stowage_statefulgroup_test ;;
+    placement) build stowage_scenarios_test ;;
     report) install_packages chromium && build kubectl-stowage ;;
     scenarios) build_with_cluster stowage_scenarios_it ;;
     groups) build_with_cluster stowage_operator_it ;;
@@ -210,6 +212,7 @@ part() {
     nodes) step "$1" env STOWAGE_BAD_NODE_SECONDS="${STOWAGE_BAD_NODE_SECONDS:-600}" STOWAGE_BAD_NODE_SEED="${STOWAGE_BAD_NODE_SEED:-$RANDOM}" \
       tests/integration/bad_nodes/bad_nodes_test.py "$BUILD" ;;
     warm) step "$1" env STOWAGE_WARM_DEPLOYMENTS=200 tests/integration/warm_nodes/warm_nodes_test.py "$BUILD" ;;
+    placement) step "$1" env STOWAGE_STORIES=5000 "$BUILD/tests/unit/scenarios/stowage_scenarios_test" --gtest_filter='PlacementTwins*' ;;
     plans) step "$1" env CLUSTERS=2000 tests/plans/plans_test.py "$BUILD"
       step "$1-sizes" env CLUSTERS=300 tests/plans/sizing_test.py "$BUILD"
       step "$1-sizes-bound" env POOLS=10 tests/integration/simulate/right_size_test.py "$BUILD"

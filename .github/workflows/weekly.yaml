@@ -34,6 +34,7 @@ jobs:
           - gangs
           - claims
           - kueue
+          - placement
           - plans
           - rebalance
           - snapshot

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Counts the instructions and context switches that one pod costs stowage-scheduler, on a real kube-apiserver.
 
-bench/cluster/pod_cost.py SCHEDULER... [--workload NAME] [--keep FOLDER]
+bench/cluster/pod_cost.py SCHEDULER... [--workload NAME] [--services] [--keep FOLDER]
 
 Counts vary far less than times, so they can show a change of a few per cent. Pods arrive one at a time, after the scheduler
 has started. `make bench-cluster` builds the load program that this needs; instructions are counted by valgrind's callgrind.
@@ -22,6 +22,7 @@ import measure
 import run
 
 NODES, WARM_UP, PODS, RATE = 1000, 100, 500, 50
+APPS = 50  # The load program divides the pods among this many apps.
 # Under callgrind, the scheduler may still be reading watch events long after its last binding.
 SETTLE_SECONDS = 300
 
@@ -34,7 +35,13 @@ def context_switches(pid: int) -> int:
     )
 
 
-def per_pod(program: Path, workload: str, counter: Callable[[int], int]) -> float:
+def add_services(cluster: run.Cluster, workload: str) -> None:
+    for app in (f"{workload}-{number}" for number in range(APPS)):
+        service = {"metadata": {"name": app}, "spec": {"selector": {"app": app}, "clusterIP": "None"}}
+        cluster.plane.api.must("POST", "/api/v1/namespaces/default/services", service)
+
+
+def per_pod(program: Path, workload: str, services: bool, counter: Callable[[int], int]) -> float:
     """The growth of `counter` while the pods arrive, until their events are written."""
     waiting, arrivals = (PODS, 0) if workload == "preemption" else (WARM_UP, PODS)
     with tempfile.TemporaryDirectory(prefix="stowage-bench.") as folder, run.Cluster(folder) as cluster:
@@ -49,6 +56,8 @@ def per_pod(program: Path, workload: str, counter: Callable[[int], int]) -> floa
         )
         try:
             load.until("ready", program.name)
+            if services:
+                add_services(cluster, workload)
             start = cluster.prepare(program)
             load.command("start")
             pid = start()
@@ -67,7 +76,7 @@ def per_pod(program: Path, workload: str, counter: Callable[[int], int]) -> floa
             load.end()
 
 
-def instructions_per_pod(program: Path, workload: str, folder: Path) -> float:
+def instructions_per_pod(program: Path, workload: str, services: bool, folder: Path) -> float:
     out, wrapper = folder / f"{program.name}.callgrind", folder / f"{program.name}.sh"
     # Handshakes are left out: the scheduler asks for the server's version on new connections, by the clock and not for pods.
     words = [
@@ -87,7 +96,7 @@ def instructions_per_pod(program: Path, workload: str, folder: Path) -> float:
         parts.append(int(re.findall(r"^summary: (\d+)", Path(f"{out}.{len(parts) + 1}").read_text(), re.MULTILINE)[0]))
         return sum(parts)
 
-    return per_pod(wrapper, workload, instructions)
+    return per_pod(wrapper, workload, services, instructions)
 
 
 def main() -> None:
@@ -102,14 +111,15 @@ def main() -> None:
         help="keep callgrind's profiles there; the last numbered one has the pods",
     )
     parser.add_argument("--workload", choices=run.WORKLOADS, default="plain", help="a workload of make bench-cluster")
+    parser.add_argument("--services", action="store_true", help="put the pods of each app behind a Service")
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="stowage-profiles.") as temporary:
         folder = (arguments.keep or Path(temporary)).resolve()
         folder.mkdir(exist_ok=True)
         for program in map(Path.resolve, arguments.schedulers):
             print(
-                f"{program}: {instructions_per_pod(program, arguments.workload, folder):,.0f} instructions and "
-                f"{per_pod(program, arguments.workload, context_switches):.1f} context switches for each pod",
+                f"{program}: {instructions_per_pod(program, arguments.workload, arguments.services, folder):,.0f} instructions and "
+                f"{per_pod(program, arguments.workload, arguments.services, context_switches):.1f} context switches for each pod",
                 flush=True,
             )
 

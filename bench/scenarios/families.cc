@@ -19,9 +19,9 @@ std::vector<Family> allFamilies() {
   const Pools sizes_with_pool = {{34, 4, 16},           {34, 8, 32},           {34, 16, 64},
                                  {34, 32, 128},         {16, 4, 16, 0, true},  {16, 8, 32, 0, true},
                                  {16, 16, 64, 0, true}, {16, 32, 128, 0, true}};
-  const Pools with_expensive = {{60, 4, 16, 0, true, 110, "small"},
-                                {90, 8, 32, 0, true, 110, "general"},
-                                {50, 16, 64, 0, true, 110, "large"},
+  const Pools with_expensive = {{60, 4, 16},
+                                {70, 8, 32},
+                                {70, 16, 64, 0, true, 110, "large"},
                                 {18, 32, 256, 0, true, 110, "memory"}};
   Pools everything = four_sizes;
   everything.push_back({30, 16, 128, 0, true});
@@ -67,7 +67,7 @@ std::vector<Family> allFamilies() {
        .selecting = 0.1,
        .restart = true},
       {.name = "sizes-selected-pool", .pools = sizes_with_pool, .selecting = 0.3},
-      {.name = "expensive-pool", .pools = with_expensive, .selecting = 0.3},
+      {.name = "expensive-pool", .pools = with_expensive, .selecting = 0.3, .cpu_bound = true},
   };
 }
 

@@ -45,6 +45,8 @@ struct Family {
   int large_pods_last = 0;     // each needs three quarters of a largest node
   bool restart = false;        // of the scheduler, in the middle
   std::size_t zones = 3;
+  bool cpu_bound =
+      false;  // With every seed, the pods need less memory for each core than nodes have.
 };
 
 std::span<const Family> families();

@@ -28,7 +28,10 @@ constexpr int kPhases = 40;
 class Generator {
  public:
   Generator(const Family& family, std::uint64_t seed, double scale)
-      : family_(family), rng_(seed), scale_(scale), memory_factor_(pick(kMemoryFactors)) {
+      : family_(family),
+        rng_(seed),
+        scale_(scale),
+        memory_factor_(family.cpu_bound ? kMemoryFactors.front() : pick(kMemoryFactors)) {
     addNodes(seed % 2 == 0);
     fill(family.load);
     addLargePods();

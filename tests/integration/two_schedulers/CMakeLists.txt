@@ -6,3 +6,5 @@ stowage_script_test(stowage_whole_cluster_it whole_cluster_test.py LABEL integra
   PROGRAMS stowage-scheduler kubectl-stowage)
 stowage_script_test(stowage_shared_nodes_it shared_nodes_test.py LABEL integration TIMEOUT 900 SECONDS 150
   PROGRAMS stowage-scheduler kubectl-stowage)
+stowage_script_test(stowage_databases_it databases_test.py LABEL integration TIMEOUT 900 SECONDS 60
+  PROGRAMS stowage-scheduler kubectl-stowage)

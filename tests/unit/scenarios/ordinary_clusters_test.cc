@@ -43,6 +43,11 @@ TEST(OrdinaryClusters, TheDefaultProfileCostsLessThanMostAllocatedAndStrandsNoPo
   EXPECT_LE(ratios / static_cast<double>(families().size()), 0.98);
 }
 
+TEST(OrdinaryClusters, PodsThatCanRunAnywhereDoNotMakeAnExpensivePoolGrow) {
+  const Family& family = *findFamily("expensive-pool");
+  EXPECT_LE(meanOf(family, "consolidate").cost, meanOf(family, "most-allocated").cost);
+}
+
 TEST(OrdinaryClusters, PinnedPodsKeepFewNodes) {
   const Halving together = fillAndHalve({.pinned = 0.11, .seed = 201});
   const Halving mixed = fillAndHalve({.pinned = 0.11, .seed = 201, .marked_late = true});

@@ -1,0 +1,212 @@
+#include "unit/scenarios/stories.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+
+#include "base/rng.h"
+#include "scenarios/objects.h"
+
+namespace stowage::scenarios {
+namespace {
+
+class StoryWriter {
+ public:
+  explicit StoryWriter(std::uint64_t seed) : rng_(seed), has_volumes_(chance(0.7)) {
+    addNodes();
+    const double target = 0.2 + 0.35 * rng_.uniform();
+    for (int tries = 0; tries < 100 && (replicas_.empty() || load() < target); ++tries)
+      addWorkload();
+    for (int i = 0; i < kChanges; ++i) addChange();
+  }
+  Scenario take() { return std::move(story_); }
+
+ private:
+  using Kind = Scenario::Workload::Kind;
+  using Storage = Scenario::Workload::Storage;
+  using Action = Scenario::Step::Kind;
+  static constexpr double kMaxLoad = 0.6;
+  static constexpr int kChanges = 10;
+
+  bool chance(double share) { return rng_.uniform() < share; }
+  template <typename T>
+  T pick(std::initializer_list<T> from) {
+    return std::data(from)[rng_.below(from.size())];
+  }
+
+  // Small clusters are the most frequent, because they leave a scheduler the fewest choices.
+  void addNodes() {
+    Family family{.name = "story", .pools = {}, .zones = 1 + rng_.below(3)};
+    for (const char* name : {"a", "b", "c"}) {
+      const int cores = pick({4, 8, 8, 16});
+      family.pools.push_back(
+          {.cores = cores, .gib = cores * pick({4, 4, 8}), .labelled = true, .name = name});
+    }
+    family.pools.resize(1 + rng_.below(3));
+    const std::size_t nodes = 3 + rng_.below(1 + rng_.below(28));
+    for (std::size_t i = 0; i < nodes; ++i) {
+      addNode(story_, family, family.pools[rng_.below(family.pools.size())]);
+      capacity_.add(story_.nodes.back().usable, 1);
+    }
+  }
+
+  [[nodiscard]] double load(const Size& pod = {}, double more_pods = 0) const {
+    Size total = requested_;
+    total.add(pod, more_pods);
+    return std::max(total.cores / capacity_.cores, total.gib / capacity_.gib);
+  }
+
+  void scale(std::size_t workload, int replicas) {
+    requested_.add(sizes_[workload], replicas - std::exchange(replicas_[workload], replicas));
+    story_.steps.push_back({.workload = workload, .replicas = replicas});
+  }
+
+  Scenario::Workload newWorkload(Kind kind, const Size& requests) const {
+    return {kind, podTemplate(fmt::format("app{}", replicas_.size()), requests), requests};
+  }
+
+  void create(Scenario::Workload workload, int replicas) {
+    if (load(workload.requests, replicas) > kMaxLoad) return;
+    sizes_.push_back(workload.requests);
+    replicas_.push_back(0);
+    story_.workloads.push_back(std::move(workload));
+    scale(replicas_.size() - 1, replicas);
+  }
+
+  void addTie(kubeapi::Pod& pod) {
+    const double draw = rng_.uniform();
+    if (draw < 0.15) {
+      const char* key = pick({kHostname, kZone, kPoolLabel});
+      const kubeapi::Node& node = *story_.nodes[rng_.below(story_.nodes.size())].node;
+      pod.spec.node_selector.set(key, *node.meta.labels.find(key));
+    } else if (draw < 0.18 && !replicas_.empty()) {
+      keepBeside(pod, story_.workloads[rng_.below(replicas_.size())].pod);
+    } else if (draw < 0.23) {
+      pod.spec.containers.front().ports.emplace_back().host_port = pick({80, 443, 8080});
+    }
+  }
+
+  static bool isSingle(const Scenario::Workload& workload) {
+    return workload.pod.spec.node_selector.find(kHostname) != nullptr ||
+           (workload.kind == Kind::kDeployment && workload.storage != Storage::kNone);
+  }
+
+  void addWorkload() {
+    const Kind kind = chance(0.55) ? Kind::kDeployment
+                                   : pick({Kind::kStatefulSet, Kind::kStatefulSet, Kind::kJob,
+                                           Kind::kOperator, Kind::kSetPerReplica, Kind::kBarePods});
+    const double cores = chance(0.05) ? 0 : pick({0.1, 0.2, 0.5, 0.5, 1.0, 1.0, 2.0});
+    Scenario::Workload workload = newWorkload(kind, {cores, cores * pick({1.25, 2.5, 5.0})});
+    workload.has_service = chance(0.8);
+    if (has_volumes_ && chance(kind == Kind::kDeployment || kind == Kind::kJob ? 0.1 : 0.6)) {
+      workload.storage = pick({Storage::kLocal, Storage::kLocal, Storage::kZonal});
+      workload.surges = chance(0.5);
+    }
+    addTie(workload.pod);
+    const int replicas = isSingle(workload)          ? 1
+                         : kind == Kind::kDeployment ? pick({1, 2, 2, 3, 4, 6, 10})
+                                                     : pick({1, 1, 2, 3, 3, 5});
+    create(std::move(workload), replicas);
+  }
+
+  // Other workloads roll out meanwhile, and may take the free capacity.
+  void stopAndStart(std::size_t workload) {
+    const int replicas = replicas_[workload];
+    scale(workload, 0);
+    if (chance(0.3)) story_.steps.push_back({.kind = Action::kRestart});
+    for (int i = 0; i < 2; ++i)
+      story_.steps.push_back({.kind = Action::kRollOut, .workload = rng_.below(replicas_.size())});
+    scale(workload, replicas);
+  }
+
+  void changeWorkload(std::size_t workload) {
+    const Kind kind = story_.workloads[workload].kind;
+    if (kind == Kind::kDaemonSet) return;
+    if (kind == Kind::kJob) return scale(workload, 0);
+    const int replicas = replicas_[workload];
+    const Size size = sizes_[workload];
+    const double draw = rng_.uniform();
+    if (draw < 0.3) return stopAndStart(workload);
+    if (draw < 0.6 && load(size, 0.25 * replicas) <= kMaxLoad && grown_.insert(workload).second) {
+      requested_.add(size, 0.25 * replicas);
+      sizes_[workload].add(size, 0.25);
+      story_.steps.push_back({.kind = Action::kGrow, .workload = workload});
+    } else if (draw < 0.8 && !isSingle(story_.workloads[workload])) {
+      scale(workload, chance(0.5) && load(size, 2) <= kMaxLoad ? replicas + 2 : (replicas + 1) / 2);
+    } else {
+      story_.steps.push_back({.kind = Action::kRollOut, .workload = workload});
+    }
+  }
+
+  void addChange() {
+    const double draw = rng_.uniform();
+    const std::size_t node = rng_.below(story_.nodes.size());
+    if (draw < 0.65) return changeWorkload(rng_.below(replicas_.size()));
+    if (draw < 0.75) return addWorkload();
+    if (draw < 0.77)
+      return create(newWorkload(Kind::kDaemonSet, {0.1, 0.25}),
+                    static_cast<int>(story_.nodes.size()));
+    const Action action = draw < 0.8 ? Action::kLoseNode
+                                     : pick({Action::kRollOutAll, Action::kRollOutAll,
+                                             Action::kDrain, Action::kDrain, Action::kRestart});
+    story_.steps.push_back({.kind = action, .node = node});
+  }
+
+  base::Rng rng_;
+  const bool has_volumes_;
+  Scenario story_;
+  Size capacity_;
+  Size requested_;
+  std::vector<int> replicas_;  // These two are indexed by workload.
+  std::vector<Size> sizes_;
+  std::set<std::size_t> grown_;
+};
+
+std::string describeWorkload(const Scenario::Workload& workload) {
+  constexpr std::array kKinds = {
+      "Deployment", "StatefulSet", "Job", "operator", "StatefulSet for each replica",
+      "bare pods",  "DaemonSet"};
+  constexpr std::array kStorage = {"", ", local volume", ", zonal volume"};
+  const kubeapi::PodSpec& spec = workload.pod.spec;
+  std::string ties = kStorage.at(static_cast<std::size_t>(workload.storage));
+  for (const auto& [key, value] : spec.node_selector) ties += ", selects " + value.str();
+  if (!spec.affinity.pod_affinity.empty()) ties += ", pod affinity";
+  if (!spec.containers.front().ports.empty()) ties += ", host port";
+  if (workload.has_service) ties += ", Service";
+  return fmt::format("{} ({}, {} cores, {} GiB{})", workload.pod.meta.name.view(),
+                     kKinds.at(static_cast<std::size_t>(workload.kind)), workload.requests.cores,
+                     workload.requests.gib, ties);
+}
+
+}  // namespace
+
+Scenario storyOf(std::uint64_t seed) { return StoryWriter(seed).take(); }
+
+std::string describe(const Scenario& story, const Scenario::Step& step) {
+  using enum Scenario::Step::Kind;
+  const std::string workload = describeWorkload(story.workloads[step.workload]);
+  switch (step.kind) {
+    case kScale:
+      return fmt::format("scale {} to {}", workload, step.replicas);
+    case kRollOut:
+      return "roll out " + workload;
+    case kRollOutAll:
+      return "restart everything";
+    case kGrow:
+      return "request a quarter more for " + workload;
+    case kDrain:
+      return fmt::format("drain and uncordon node-{}", step.node);
+    case kLoseNode:
+      return fmt::format("lose node-{}", step.node);
+    case kRestart:
+      return "restart the scheduler";
+    case kMeasure:
+      break;
+  }
+  return "measure";
+}
+
+}  // namespace stowage::scenarios

@@ -1,0 +1,167 @@
+#include "unit/scenarios/twins.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "scenarios/objects.h"
+#include "scenarios/play.h"
+#include "simulation/policies.h"
+#include "unit/scenarios/stories.h"
+
+namespace stowage::scenarios {
+namespace {
+
+// kube-scheduler breaks ties at random, so a harm counts only if this many controls avoid it.
+constexpr std::uint64_t kControls = 3;
+
+const scheduling::Profile& controlProfile() {
+  static const scheduling::Profile profile =
+      simulation::profileOf(*simulation::findPolicy("kube-scheduler"), "");
+  return profile;
+}
+
+// What the users of one workload see.
+struct Symptoms {
+  Symptoms(Player& player, std::size_t workload) {
+    static const Symbol zone(kZone);
+    const WorkloadController& controller = player.controllers()[workload];
+    const bool serves = controller.workload().has_service &&
+                        controller.workload().kind != Scenario::Workload::Kind::kJob;
+    for (const kubeapi::PodPtr& pod : controller.pods()) {
+      if (pod->spec.node_name.empty()) {
+        pending.push_back(pod);
+      } else if (serves) {
+        ++replicas;
+        nodes.insert(pod->spec.node_name);
+        zones.insert(*player.cluster()
+                          .lasting()
+                          .find<kubeapi::Node>({}, pod->spec.node_name)
+                          ->meta.labels.find(zone));
+      }
+    }
+  }
+
+  [[nodiscard]] bool isWorseThan(const Symptoms& control, std::string_view kind) const {
+    if (kind == kPending) return pending.size() > control.pending.size();
+    return (kind == kOneNode ? control.nodes : control.zones).size() > 1;
+  }
+
+  std::vector<kubeapi::PodPtr> pending;
+  std::size_t replicas = 0;  // These three count the running pods behind a Service.
+  std::set<Symbol> nodes;
+  std::set<Symbol> zones;
+};
+
+// A harm after one step, before the comparison with the controls.
+struct Suspicion {
+  std::size_t step = 0;
+  Harm harm;
+  Symptoms symptoms;
+};
+
+std::vector<Suspicion> findSuspicions(const Scenario& story, const scheduling::Profile& profile,
+                                      double& cost) {
+  Player player(story, profile);
+  Witness witness(player);
+  std::vector<Suspicion> found;
+  // The controller chooses which pods a scale-down leaves, so the scheduler is not to blame.
+  std::set<std::size_t> scaled_down;
+  for (std::size_t at = 0; at < story.steps.size(); ++at) {
+    const Scenario::Step& step = story.steps[at];
+    if (step.kind == Scenario::Step::Kind::kScale && step.replicas > 0 &&
+        std::cmp_less(step.replicas, player.controllers()[step.workload].replicas()))
+      scaled_down.insert(step.workload);
+    witness.beforeStep(step);
+    player.play(step);
+    cost += measure(player).cost / static_cast<double>(story.steps.size());
+    for (std::size_t workload = 0; workload < story.workloads.size(); ++workload) {
+      const Symptoms seen(player, workload);
+      for (const kubeapi::PodPtr& pod : seen.pending)
+        found.push_back({at, {kPending, workload, witness.whyPending(pod)}, seen});
+      if (seen.nodes.size() > 1) scaled_down.erase(workload);
+      if (seen.replicas < 2 || scaled_down.contains(workload)) continue;
+      if (seen.nodes.size() == 1)
+        found.push_back({at, {kOneNode, workload, witness.whyOnOneNode(workload)}, seen});
+      if (seen.zones.size() == 1 && witness.missedAZone(workload))
+        found.push_back({at, {kOneZone, workload}, seen});
+    }
+  }
+  return found;
+}
+
+// The control is played only as far as there are suspicions.
+std::vector<Suspicion> worseThanControl(const Scenario& story, std::uint64_t tie_seed,
+                                        const std::vector<Suspicion>& suspicions) {
+  Player control(story, controlProfile(), tie_seed);
+  std::vector<Suspicion> worse;
+  std::size_t next = 0;
+  for (const Suspicion& each : suspicions) {
+    while (next <= each.step) control.play(story.steps[next++]);
+    if (each.symptoms.isWorseThan({control, each.harm.workload}, each.harm.kind))
+      worse.push_back(each);
+  }
+  return worse;
+}
+
+std::string describePlaces(const Player& player) {
+  std::map<std::string, std::string> by_node;
+  for (const WorkloadController& controller : player.controllers()) {
+    for (const kubeapi::PodPtr& pod : controller.pods())
+      by_node[pod->spec.node_name.str()] += " " + pod->meta.name.str();
+  }
+  std::string text;
+  for (const auto& [node, pods] : by_node)
+    text += fmt::format(" [{}:{}]", node.empty() ? "PENDING" : node, pods);
+  return text;
+}
+
+}  // namespace
+
+TwinResult playTwins(const Scenario& story, const scheduling::Profile& profile) {
+  TwinResult result;
+  std::vector<Suspicion> suspicions = findSuspicions(story, profile, result.cost);
+  for (std::uint64_t seed = 1; seed <= kControls && !suspicions.empty(); ++seed)
+    suspicions = worseThanControl(story, seed, suspicions);
+  for (const Suspicion& each : suspicions) {
+    if (std::ranges::count(result.harms, each.harm) == 0) result.harms.push_back(each.harm);
+  }
+  return result;
+}
+
+std::string explainHarm(Scenario story, const scheduling::Profile& profile, const Harm& harm) {
+  for (std::ptrdiff_t i = std::ssize(story.steps); i-- > 0;) {
+    Scenario shorter = story;
+    shorter.steps.erase(shorter.steps.begin() + i);
+    // Without its first step, a workload does not exist, so its other steps go too.
+    const auto is_of_same = [&](const Scenario::Step& step) {
+      using enum Scenario::Step::Kind;
+      return (step.kind == kScale || step.kind == kRollOut || step.kind == kGrow) &&
+             step.workload == story.steps.begin()[i].workload;
+    };
+    if (std::ranges::find_if(story.steps, is_of_same) == story.steps.begin() + i)
+      std::erase_if(shorter.steps, is_of_same);
+    if (std::ranges::count(playTwins(shorter, profile).harms, harm) > 0) story = std::move(shorter);
+  }
+  std::string text;
+  for (const Scenario::Node& each : story.nodes) {
+    const kubeapi::ObjectMeta& meta = each.node->meta;
+    text += fmt::format("{}: {:.2f} cores, {:.1f} GiB, {}, pool {}\n", meta.name.view(),
+                        each.usable.cores, each.usable.gib, meta.labels.find(kZone)->view(),
+                        meta.labels.find(kPoolLabel)->view());
+  }
+  Player ours(story, profile);
+  Player control(story, controlProfile(), 1);
+  for (const Scenario::Step& step : story.steps) {
+    ours.play(step);
+    control.play(step);
+    text += fmt::format("{}\n  Stowage:{}\n  control:{}\n", describe(story, step),
+                        describePlaces(ours), describePlaces(control));
+  }
+  return text;
+}
+
+}  // namespace stowage::scenarios

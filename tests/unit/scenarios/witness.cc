@@ -1,0 +1,276 @@
+#include "unit/scenarios/witness.h"
+
+#include <algorithm>
+
+#include "scenarios/objects.h"
+
+namespace stowage::scenarios {
+namespace {
+
+using WorkloadKind = Scenario::Workload::Kind;
+
+constexpr Exception kNewDaemonSet{"new DaemonSet",
+                                  "a DaemonSet without priority finds a node full"};
+constexpr Exception kPodAffinity{"pod affinity",
+                                 "the pod must join another pod, whose node is full"};
+constexpr Exception kLostVolume{"lost volume", "the node with the pod's volume was lost"};
+constexpr Exception kForgottenSize{
+    "forgotten size", "the scheduler restarted while a pod without a template was stopped"};
+constexpr Exception kOnlyNodeIsFull{
+    "only node is full", "the pod's neighbours came before it, or had room nowhere else"};
+constexpr Exception kAllNodesAreFull{
+    "all nodes are full",
+    "no node of the pod's zone, pool or cluster has its capacity and ports free"};
+constexpr Exception kNoSecondNode{"no second node",
+                                  "no other node fitted when the last replica was placed"};
+
+bool isNegative(const Size& size) {
+  constexpr double kRounding = -5e-4;
+  return size.cores < kRounding || size.gib < kRounding;
+}
+
+bool haveEqualLabel(const kubeapi::NodePtr& a, const kubeapi::NodePtr& b, const Symbol& key) {
+  return *a->meta.labels.find(key) == *b->meta.labels.find(key);
+}
+
+std::int32_t hostPortOf(const kubeapi::Pod& pod) {
+  const auto& ports = pod.spec.containers.front().ports;
+  return ports.empty() ? 0 : ports.front().host_port;
+}
+
+}  // namespace
+
+Witness::Witness(Player& player) : player_(player) {
+  const Scenario& story = player.scenario();
+  for (const Scenario::Node& node : story.nodes)
+    nodes_[node.node->meta.name] = {node.node, node.usable};
+  for (std::size_t i = 0; i < story.workloads.size(); ++i)
+    workloads_[story.workloads[i].pod.meta.name] = i;
+  player.cluster().watchPods([this](const auto& change) { onPodChange(change); });
+}
+
+Witness::Pod Witness::podOf(const kubeapi::PodPtr& object) const {
+  Pod pod{object, workloads_.at(*object->meta.labels.find("app")), {}};
+  for (const auto& [name, amount] : object->spec.containers.front().requests) {
+    if (name == "cpu") pod.size.cores = static_cast<double>(amount.milliValue()) / 1000;
+    if (name == "memory") pod.size.gib = static_cast<double>(amount.value()) / (1 << 30);
+  }
+  return pod;
+}
+
+const Scenario::Workload& Witness::workloadOf(const Pod& pod) const {
+  return player_.controllers()[pod.workload].workload();
+}
+
+// The pods of a Deployment take each other's place, so they share a name here.
+Symbol Witness::nameOf(const Pod& pod) const {
+  const Scenario::Workload& workload = workloadOf(pod);
+  return (workload.kind == WorkloadKind::kDeployment ? workload.pod : *pod.object).meta.name;
+}
+
+bool Witness::isWorkload(const Pod& pod) const {
+  return !pod.object->meta.deletion_time && workloadOf(pod).kind != WorkloadKind::kDaemonSet;
+}
+
+const Witness::Node* Witness::volumeNodeOf(const Pod& pod) const {
+  if (pod.object->spec.volumes.empty()) return nullptr;
+  const auto found = volumes_.find(pod.object->spec.volumes.front().claim_name);
+  return found == volumes_.end() ? nullptr : found->second;
+}
+
+std::vector<const Witness::Node*> Witness::allowedNodes(const Pod& pod,
+                                                        const Node* volume_node) const {
+  const Symbol reach =
+      workloadOf(pod).storage == Scenario::Workload::Storage::kLocal ? kHostname : kZone;
+  std::vector<const Node*> allowed;
+  for (const auto& [name, node] : nodes_) {
+    bool is_allowed = !node.is_lost && (volume_node == nullptr ||
+                                        haveEqualLabel(node.object, volume_node->object, reach));
+    for (const auto& [key, value] : pod.object->spec.node_selector)
+      is_allowed = is_allowed && *node.object->meta.labels.find(key) == value;
+    if (is_allowed) allowed.push_back(&node);
+  }
+  return allowed;
+}
+
+bool Witness::wouldDependOn(const Pod& pod, const Node& node) const {
+  const kubeapi::PodSpec& spec = pod.object->spec;
+  if (workloadOf(pod).kind == WorkloadKind::kJob ||
+      (spec.volumes.empty() && spec.node_selector.empty()))
+    return false;
+  return allowedNodes(pod, spec.volumes.empty() ? nullptr : &node).size() == 1;
+}
+
+bool Witness::fits(const Pod& pod, const Node& node) const {
+  Size left = node.free;
+  left.add(pod.size, -1);
+  if (isNegative(left) ||
+      player_.cluster().lasting().find<kubeapi::Node>({}, node.object->meta.name)->unschedulable)
+    return false;
+  const std::int32_t port = hostPortOf(*pod.object);
+  const auto has_port = [&](const Pod& other) { return hostPortOf(*other.object) == port; };
+  const auto& affinity = pod.object->spec.affinity.pod_affinity.required;
+  const auto is_wanted = [&](const Pod& other) {
+    return kubeapi::matches(affinity.front().label_selector, other.object->meta.labels);
+  };
+  return (port == 0 || std::ranges::none_of(node.pods, has_port)) &&
+         (affinity.empty() || std::ranges::any_of(node.pods, is_wanted));
+}
+
+// A full node has no room for a pod without requests either. As in kube-scheduler's scores, each
+// container without requests counts as 100m and 200Mi.
+bool Witness::wouldStarve(const Pod& pod, const Node& node) {
+  constexpr int kSidecarsOfDaemonSets = 3;
+  const auto has_no_requests = [](const Pod& each) { return each.size.cores == 0; };
+  if (!has_no_requests(pod)) return false;
+  Size left = node.free;
+  left.add({0.1, 200.0 / 1024},
+           -static_cast<double>(1 + kSidecarsOfDaemonSets +
+                                std::ranges::count_if(node.pods, has_no_requests)));
+  return isNegative(left);
+}
+
+// Returns whether, with the pod on the node, all pods that depend on the node could still return,
+// request a quarter more, and roll out one after another.
+bool Witness::leavesRoom(const Pod& pod, const Node& node) const {
+  std::map<Symbol, Pod> dependents = node.dependents;
+  if (wouldDependOn(pod, node)) dependents[nameOf(pod)] = pod;
+  if (dependents.empty()) return true;
+  Size left = node.free;
+  if (!dependents.contains(nameOf(pod))) left.add(pod.size, -1);
+  for (const Pod& other : node.pods) {
+    if (other.object->meta.deletion_time || dependents.contains(nameOf(other)))
+      left.add(other.size, 1);
+  }
+  Size surge;
+  const std::int32_t port = hostPortOf(*pod.object);
+  for (const auto& [name, dependent] : dependents) {
+    if (port != 0 && port == hostPortOf(*dependent.object) && name != nameOf(pod)) return false;
+    const Scenario::Workload& workload = workloadOf(dependent);
+    const bool is_deployment = workload.kind == WorkloadKind::kDeployment;
+    left.add(workload.requests, -1.25 * (is_deployment ? replicas_.at(dependent.workload) : 1));
+    if (is_deployment && workload.surges)
+      surge = {std::max(surge.cores, workload.requests.cores),
+               std::max(surge.gib, workload.requests.gib)};
+  }
+  left.add(surge, -1);
+  return !isNegative(left);
+}
+
+// The earlier revisions of a Deployment do not count, because they are about to go.
+std::set<const Witness::Node*> Witness::nodesOfSiblings(const Pod& pod) const {
+  const bool by_revision = workloadOf(pod).kind == WorkloadKind::kDeployment;
+  std::set<const Node*> nodes;
+  for (const auto& [name, node] : nodes_) {
+    for (const Pod& other : node.pods) {
+      if (other.workload == pod.workload && isWorkload(other) &&
+          (!by_revision || other.object->meta.owners == pod.object->meta.owners))
+        nodes.insert(&node);
+    }
+  }
+  return nodes;
+}
+
+void Witness::onBinding(Pod pod, Node& node) {
+  const std::set<const Node*> siblings = nodesOfSiblings(pod);
+  const auto has_all = [&](const Node* each) {
+    return siblings.size() == 1 && siblings.contains(each);
+  };
+  const auto in_this_zone = [&](const Node* each) {
+    return haveEqualLabel(each->object, node.object, kZone);
+  };
+  const bool zone_has_all = !siblings.empty() && std::ranges::all_of(siblings, in_this_zone);
+  const bool takes_room = pod.size.cores > 0 && !leavesRoom(pod, node);
+  missed_node_.erase(pod.workload);
+  missed_zone_.erase(pod.workload);
+  if (isWorkload(pod) && (zone_has_all || takes_room)) {
+    for (const Node* other : allowedNodes(pod, volumeNodeOf(pod))) {
+      if (other == &node || !fits(pod, *other) || wouldStarve(pod, *other) ||
+          !leavesRoom(pod, *other))
+        continue;
+      pod.is_in_the_way |= takes_room && !has_all(other);
+      if (has_all(&node)) missed_node_.insert(pod.workload);
+      if (zone_has_all && !in_this_zone(other) &&
+          std::ranges::any_of(other->pods, [&](const Pod& each) { return isWorkload(each); }))
+        missed_zone_.insert(pod.workload);
+    }
+  }
+  for (const kubeapi::PodVolume& volume : pod.object->spec.volumes)
+    volumes_.try_emplace(volume.claim_name, &node);
+  if (wouldDependOn(pod, node)) node.dependents[nameOf(pod)] = pod;
+  node.free.add(pod.size, -1);
+  node.pods.push_back(std::move(pod));
+}
+
+void Witness::onPodChange(const ModelCluster::PodChange& change) {
+  if (change.before == nullptr) {
+    const Pod pod = podOf(change.after);
+    if (pod.object->spec.node_selector.empty() || workloadOf(pod).kind == WorkloadKind::kJob)
+      return;
+    const auto allowed = allowedNodes(pod, nullptr);
+    if (allowed.size() == 1)
+      nodes_.at(allowed.front()->object->meta.name).dependents[nameOf(pod)] = pod;
+    return;
+  }
+  if (change.latest()->spec.node_name.empty()) return;
+  Node& node = nodes_.at(change.latest()->spec.node_name);
+  const auto known = std::ranges::find(node.pods, change.before, &Pod::object);
+  if (known == node.pods.end()) return onBinding(podOf(change.after), node);
+  known->object = change.after;
+  if (change.after != nullptr) return;
+  node.free.add(known->size, 1);
+  node.pods.erase(known);
+}
+
+void Witness::findDependents() {
+  for (auto& [name, node] : nodes_) {
+    for (const Pod& pod : node.pods) {
+      if (pod.object->spec.volumes.empty() && pod.object->spec.node_selector.empty()) continue;
+      const auto allowed = allowedNodes(pod, volumeNodeOf(pod));
+      if (allowed.size() == 1 && workloadOf(pod).kind != WorkloadKind::kJob)
+        nodes_.at(allowed.front()->object->meta.name).dependents[nameOf(pod)] = pod;
+    }
+  }
+}
+
+void Witness::beforeStep(const Scenario::Step& step) {
+  if (step.replicas > 0) replicas_[step.workload] = step.replicas;
+  if (step.kind == Scenario::Step::Kind::kLoseNode) {
+    nodes_.at(player_.scenario().nodes[step.node].node->meta.name).is_lost = true;
+    findDependents();
+  }
+  if (step.kind != Scenario::Step::Kind::kRestart) return;
+  for (const auto& [node_name, node] : nodes_) {
+    for (const auto& [name, pod] : node.dependents) {
+      const WorkloadKind kind = workloadOf(pod).kind;
+      if ((kind == WorkloadKind::kOperator || kind == WorkloadKind::kBarePods) &&
+          std::ranges::count(node.pods, name, [&](const Pod& each) { return nameOf(each); }) == 0)
+        forgotten_.insert(pod.workload);
+    }
+  }
+}
+
+const Exception* Witness::whyPending(const kubeapi::PodPtr& object) const {
+  const Pod pod = podOf(object);
+  if (workloadOf(pod).kind == WorkloadKind::kDaemonSet) return &kNewDaemonSet;
+  const std::vector<const Node*> allowed = allowedNodes(pod, volumeNodeOf(pod));
+  if (allowed.empty()) return &kLostVolume;
+  if (std::ranges::any_of(allowed, [&](const Node* node) { return fits(pod, *node); }))
+    return nullptr;
+  if (!object->spec.affinity.pod_affinity.empty()) return &kPodAffinity;
+  if (allowed.size() > 1) return &kAllNodesAreFull;
+  Node cleared = *allowed.front();
+  for (const Pod& other : cleared.pods) cleared.free.add(other.size, other.is_in_the_way ? 1 : 0);
+  std::erase_if(cleared.pods, [](const Pod& other) { return other.is_in_the_way; });
+  if (!fits(pod, cleared)) return &kOnlyNodeIsFull;
+  const bool is_forgotten = std::ranges::any_of(cleared.dependents, [&](const auto& each) {
+    return forgotten_.contains(each.second.workload);
+  });
+  return is_forgotten ? &kForgottenSize : nullptr;
+}
+
+const Exception* Witness::whyOnOneNode(std::size_t workload) const {
+  return missed_node_.contains(workload) ? nullptr : &kNoSecondNode;
+}
+
+}  // namespace stowage::scenarios

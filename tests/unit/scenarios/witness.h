@@ -1,0 +1,83 @@
+// Witness watches the pods of a story, and notes which other nodes each pod could have got. That
+// tells a harm that a better choice would have avoided from one that comes with any packing. It
+// calls no rule of the scheduler. The player must outlive it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "scenarios/player.h"
+
+namespace stowage::scenarios {
+
+// The situations in which packing may be worse than spreading. Each has a row under "What packing
+// costs" in docs/guides/placement.md.
+struct Exception {
+  std::string_view name;
+  std::string_view reason;
+};
+
+class Witness {
+ public:
+  explicit Witness(Player& player);
+
+  // Call this before the player plays the step.
+  void beforeStep(const Scenario::Step& step);
+
+  // These return null if nothing excuses the harm.
+  [[nodiscard]] const Exception* whyPending(const kubeapi::PodPtr& pod) const;
+  [[nodiscard]] const Exception* whyOnOneNode(std::size_t workload) const;
+  // Returns whether a node in use in another zone had room for the workload's last pod.
+  [[nodiscard]] bool missedAZone(std::size_t workload) const {
+    return missed_zone_.contains(workload);
+  }
+
+ private:
+  struct Pod {
+    kubeapi::PodPtr object;
+    std::size_t workload = 0;
+    Size size;
+    // The pod took room from a pod that needs this node, although it fitted elsewhere.
+    bool is_in_the_way = false;
+  };
+  struct Node {
+    kubeapi::NodePtr object;
+    Size free;  // Terminating pods still count.
+    std::vector<Pod> pods = {};
+    // The pods that can run only here, by name. They stay in this map while they are stopped.
+    std::map<Symbol, Pod> dependents = {};
+    bool is_lost = false;
+  };
+
+  [[nodiscard]] Pod podOf(const kubeapi::PodPtr& object) const;
+  [[nodiscard]] const Scenario::Workload& workloadOf(const Pod& pod) const;
+  [[nodiscard]] Symbol nameOf(const Pod& pod) const;
+  [[nodiscard]] bool isWorkload(const Pod& pod) const;
+  [[nodiscard]] const Node* volumeNodeOf(const Pod& pod) const;
+  [[nodiscard]] std::vector<const Node*> allowedNodes(const Pod& pod,
+                                                      const Node* volume_node) const;
+  [[nodiscard]] bool wouldDependOn(const Pod& pod, const Node& node) const;
+  [[nodiscard]] bool fits(const Pod& pod, const Node& node) const;
+  [[nodiscard]] static bool wouldStarve(const Pod& pod, const Node& node);
+  [[nodiscard]] bool leavesRoom(const Pod& pod, const Node& node) const;
+  [[nodiscard]] std::set<const Node*> nodesOfSiblings(const Pod& pod) const;
+  void onPodChange(const ModelCluster::PodChange& change);
+  void onBinding(Pod pod, Node& node);
+  void findDependents();
+
+  Player& player_;
+  std::map<Symbol, Node> nodes_;
+  std::map<Symbol, std::size_t> workloads_;  // The key is the value of the label `app`.
+  std::map<Symbol, const Node*> volumes_;    // The node for which each claim was provisioned.
+  std::map<std::size_t, int> replicas_;      // A stopped workload keeps its former number.
+  // The workloads whose last pod joined all of its siblings, although it fitted elsewhere.
+  std::set<std::size_t> missed_node_;
+  std::set<std::size_t> missed_zone_;
+  // The workloads without a template that were stopped when the scheduler last restarted.
+  std::set<std::size_t> forgotten_;
+};
+
+}  // namespace stowage::scenarios
