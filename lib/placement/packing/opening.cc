@@ -14,20 +14,25 @@ constexpr double kExpectedGrowth = 0.1;
 constexpr double kShareAlike = 0.4;
 // A pod without requests counts as this share of the mean node's worth.
 constexpr double kMinUse = 1e-4;
+constexpr double kSmallPremium = 0.05;
 constexpr double kMaxRelativePrice = 1e6;
 
 }  // namespace
 
-void Opening::renew(std::span<const NodeUsage::Node> nodes) {
+void Opening::renew(std::span<const NodeUsage::Node> nodes, const Scarcity& scarcity) {
   expected_ = {};
   cheapest_ = {};
   double plain_usable = 0;
   double plain_requested = 0;
   double largest_usable = 0;
-  for (const NodeUsage::Node& node : nodes) {
+  for (NodeIndex index = 0; index < nodes.size(); ++index) {
+    const NodeUsage::Node& node = nodes[index];
     if (!node.present) continue;
     const NodeClass of = node.node_class;
-    const double usable_worth = usable(node.free, scale_.meanPod(of));
+    // Most pods will not use the gaps of an expensive pool.
+    const bool is_avoided =
+        node.in_use && scarcity.premium(index, node, scale_.meanPod(of)) > kSmallPremium;
+    const double usable_worth = is_avoided ? 0 : usable(node.free, scale_.meanPod(of));
     if (node.in_use) {
       const double requested = scale_.worth(node.allocatable) - scale_.worth(node.free);
       expected_[of] += kExpectedGrowth * requested - usable_worth;

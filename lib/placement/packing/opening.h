@@ -9,6 +9,7 @@
 
 #include "placement/packing/node_usage.h"
 #include "placement/packing/resource_scale.h"
+#include "placement/packing/scarcity.h"
 
 namespace stowage::placement {
 
@@ -17,7 +18,7 @@ class Opening {
   // `scale` must outlive this object.
   explicit Opening(const ResourceScale& scale) : scale_(scale) {}
 
-  void renew(std::span<const NodeUsage::Node> nodes);
+  void renew(std::span<const NodeUsage::Node> nodes, const Scarcity& scarcity);
   // Returns a multiple of the price that the cheapest empty node has when mean pods fill it. The
   // result is at least 1.
   [[nodiscard]] double relativePrice(const NodeUsage::Node& node,

@@ -51,7 +51,7 @@ void PackingSnapshot::renew() {
   usage_.renew();
   fragmentation_.renew(pods);
   scarcity_.renew(facts_, usage_.all(), pods);
-  if (weights_.price > 0) opening_.renew(usage_.all());
+  if (weights_.price > 0) opening_.renew(usage_.all(), scarcity_);
   ++generation_;
   sums_at_renewal_ = usage_.sums();
   // A renewal reads all nodes and pods, so larger clusters renew less often.

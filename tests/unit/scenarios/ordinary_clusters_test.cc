@@ -12,13 +12,12 @@
 namespace stowage::scenarios {
 namespace {
 
-Outcome meanOf(const Family& family, const char* policy) {
+Outcome meanOf(const Family& family, const char* policy, std::uint64_t seeds = 3) {
   constexpr std::uint64_t kFirstSeed = 201;
-  constexpr std::uint64_t kSeeds = 3;
   const scheduling::Profile profile = simulation::profileOf(*simulation::findPolicy(policy), "");
   Outcome mean;
-  for (std::uint64_t seed = kFirstSeed; seed < kFirstSeed + kSeeds; ++seed)
-    mean.add(play(generate(family, seed), profile), 1.0 / kSeeds);
+  for (std::uint64_t seed = kFirstSeed; seed < kFirstSeed + seeds; ++seed)
+    mean.add(play(generate(family, seed), profile), 1 / static_cast<double>(seeds));
   return mean;
 }
 
@@ -45,7 +44,7 @@ TEST(OrdinaryClusters, TheDefaultProfileCostsLessThanMostAllocatedAndStrandsNoPo
 
 TEST(OrdinaryClusters, PodsThatCanRunAnywhereDoNotMakeAnExpensivePoolGrow) {
   const Family& family = *findFamily("expensive-pool");
-  EXPECT_LE(meanOf(family, "consolidate").cost, meanOf(family, "most-allocated").cost);
+  EXPECT_LE(meanOf(family, "consolidate", 10).cost, meanOf(family, "most-allocated", 10).cost);
 }
 
 TEST(OrdinaryClusters, PinnedPodsKeepFewNodes) {
