@@ -1,5 +1,5 @@
 # Everything but main is a library, so that tests can link what the program does.
-stowage_library(stowage_scheduler_cmd DEPS stowage_scheduling stowage_simulation stowage_rebalancing stowage_explain stowage_config stowage_k8sclient stowage_serving
+stowage_library(stowage_scheduler_cmd DEPS stowage_scheduling stowage_simulation stowage_drains stowage_explain stowage_config stowage_k8sclient stowage_serving
   stowage_tracing stowage_program PRIVATE_DEPS nlohmann_json::nlohmann_json)
 target_include_directories(stowage_scheduler_cmd PUBLIC ${CMAKE_SOURCE_DIR})
 

@@ -192,7 +192,7 @@ void App::Impl::wire() {
       ClusterAccess{foundation_.api(), *loop_, clock, *events_,
                     [this] { return watches_->objects(); },
                     [this] {
-                      rebalancing::DrainSummary summary = watches_->drainSummary();
+                      drains::DrainSummary summary = watches_->drainSummary();
                       summary.webhook_works = webhook_works_;
                       return summary;
                     },

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "drains/webhook_self_test.h"
 #include "rebalancing/history.h"
-#include "rebalancing/webhook_self_test.h"
 #include "snapshot/controllers.h"
 
 namespace stowage::check {
@@ -129,7 +129,7 @@ void addStartFirstNeeds(std::vector<RequiredPermission>& needs) {
 }
 
 void addWebhookNeeds(std::vector<RequiredPermission>& needs) {
-  const std::string pod(rebalancing::kSelfTestPod);
+  const std::string pod(drains::kSelfTestPod);
   needs.push_back({"create", "", "pods/eviction", "the eviction webhook's self-test", "", true,
                    "pods/eviction for the pod " + pod, "the scheduler treats the webhook as broken",
                    "", pod});

@@ -59,8 +59,9 @@ void logDroppedSteps(const Plan& last, const Plan& next, bool was_stopped) {
 }  // namespace
 
 Rebalancer::Rebalancer(Cluster& cluster, const base::Clock& clock, scheduling::EventSink& events,
-                       base::MetricSink& metrics)
-    : context_{cluster, clock, config_.rebalancing, Reporter(events, metrics)} {}
+                       base::MetricSink& metrics, const ReleaseManagerFactory& make_release_manager)
+    : context_{cluster, clock, config_.rebalancing, Reporter(events, metrics)},
+      surges_(make_release_manager(context_)) {}
 
 // ---- what the plan wants ----
 
@@ -290,7 +291,7 @@ void Rebalancer::rebalance(const MoveRules& rules, const std::stop_token& stop) 
 base::Status Rebalancer::work(const std::stop_token& stop) {
   context_.reservations.retry();
   if (state_ == State::kDisabled && !leads_since_) leads_since_ = context_.clock.now();
-  const bool surges_due = surges_.isDue(config_.start_first);
+  const bool surges_due = surges_->isDue(config_.start_first);
   bool rebalances = needsSnapshot();
   // A drain that runs follows its moves without the stored history, but evicts no pod.
   const bool keeps_history = rebalances && (isEnabled() || !context_.history.open.empty());
@@ -310,7 +311,7 @@ base::Status Rebalancer::work(const std::stop_token& stop) {
   const MoveRules rules(*snapshot, config_, context_.history);
   unread_for_releases_ = snapshot->unread_selectors;
   if (rebalances) observe(rules);
-  if (surges_due) surges_.reconcile(rules);
+  if (surges_due) surges_->reconcile(rules);
   if (rebalances) rebalance(rules, stop);
   return loaded;
 }
@@ -342,8 +343,7 @@ base::Duration Rebalancer::step(const std::stop_token& stop) {
   plan_.state = stateText();
   context_.reporter.missingPermissions(isEnabled() ? context_.in_flight.missingPermissions() : "");
   plan_.missing = missingPods(context_.history);
-  plan_.released = surges_.released();
-  plan_.blocking = surges_.blocking();
+  surges_->describe(plan_);
   const bool pauses = state_ == State::kWaiting || state_ == State::kMoving;
   context_.reporter.show(plan_, pauses ? wait_.why.pause : Pause::kNone, empty_nodes_.size(),
                          context_.history.open.size());

@@ -9,7 +9,7 @@
 //                                 └─ due ─ Waiting(why, until)
 //
 // Waiting ends at `until` at the latest. Moving ends by the deadlines of NodeDrain. In each state,
-// InFlightMoves follows the pods that are missing, and SurgeController those that are released.
+// InFlightMoves follows the pods that are missing, and the ReleaseManager those that are released.
 #pragma once
 
 #include <cstdint>
@@ -21,14 +21,14 @@
 #include <vector>
 
 #include "rebalancing/node_drain.h"
-#include "rebalancing/surge_controller.h"
+#include "rebalancing/release_manager.h"
 
 namespace stowage::rebalancing {
 
 class Rebalancer {
  public:
   Rebalancer(Cluster& cluster, const base::Clock& clock, scheduling::EventSink& events,
-             base::MetricSink& metrics);
+             base::MetricSink& metrics, const ReleaseManagerFactory& make_release_manager);
   Rebalancer(const Rebalancer&) = delete;
   Rebalancer& operator=(const Rebalancer&) = delete;
 
@@ -42,10 +42,10 @@ class Rebalancer {
   [[nodiscard]] bool isOff() const { return state_ == State::kDisabled && !needsSnapshot(); }
   // startFirst is on, or has left pods to reconcile.
   [[nodiscard]] bool reconcilesSurges() const {
-    return config_.start_first.enabled || surges_.isBusy();
+    return config_.start_first.enabled || surges_->isBusy();
   }
   // Returns whether the next step should follow without a pause, because evictions are being held.
-  [[nodiscard]] bool isUrgent() const { return surges_.hasReleasedHeldPods(); }
+  [[nodiscard]] bool isUrgent() const { return surges_->isUrgent(); }
 
   // The requests that the current mode needs and the API server refuses. A field is empty if there
   // are none.
@@ -86,7 +86,7 @@ class Rebalancer {
 
   config::SchedulerConfig config_;
   DrainContext context_;
-  SurgeController surges_{context_};
+  const std::unique_ptr<ReleaseManager> surges_;
   std::string unread_for_releases_;
   State state_ = State::kDisabled;
   Wait wait_;                   // Applies in the state kWaiting.

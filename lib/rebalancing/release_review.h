@@ -1,5 +1,5 @@
-// The rules that say which pods of cordoned nodes can be released, and when a released pod must be
-// given back (docs/guides/start-first.md). Pure functions, whose results refer to the snapshot.
+// Released pods, and the reasons for giving them back that apply both to moves and to drains
+// (docs/guides/start-first.md). Pure functions, whose results refer to the snapshot.
 #pragma once
 
 #include <optional>
@@ -12,9 +12,6 @@
 
 namespace stowage::rebalancing {
 
-// The longest pause between two turns of a pod. A drain that leaves no sign may have to wait this
-// long, and EKS fails an upgrade after 15 minutes.
-inline constexpr base::Duration kMaxPause = std::chrono::minutes(10);
 // A pod is overdue if it is still released this long after it should have been given back.
 inline constexpr base::Duration kGiveBackGracePeriod = std::chrono::minutes(5);
 
@@ -50,26 +47,6 @@ struct GiveBack {
 // Returns why the pod must not stay released. The callers check the deadlines, because they must
 // not depend on the pod's annotation.
 std::optional<GiveBack> whyGiveBack(const MoveRules& rules, const ReleasedPod& released);
-// A surge pod serves without the emptyDir data of the old pod, which only a drain justifies.
-std::optional<planning::ReleaseRefusal> whyNeedsDrain(const MoveRules& rules,
-                                                      const DrainSigns& signs,
-                                                      const kubeapi::Pod& pod);
-
-// A pod on a cordoned node whose budget refuses its eviction.
-struct BlockingPod {
-  kubeapi::PodPtr pod;
-  std::optional<planning::ReleaseRefusal> refusal;  // Without one, the pod can be released.
-  bool needs_owner = false;                         // The refusal lasts until somebody acts.
-};
-// The result is sorted by node and name. It is empty if startFirst is off.
-std::vector<BlockingPod> blockingPods(const MoveRules& rules, const DrainSigns& signs);
-
-// Returns a text to append if a required topology spread counts the pod after its release, or "".
-std::string spreadWarningFor(const kubeapi::Pod& pod);
-
-// These create the entries of Plan::released and Plan::blocking.
-Plan::Released statusOf(const MoveRules& rules, const ReleasedPod& released);
-Plan::Kept statusOf(const BlockingPod& blocking);
 
 base::Duration releaseTimeout(const MoveRules& rules, const WorkloadRef& workload,
                               snapshot::Release::Purpose purpose);

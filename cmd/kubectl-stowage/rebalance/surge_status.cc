@@ -7,12 +7,14 @@
 #include <utility>
 
 #include "cmd/kubectl-stowage/rebalance/webhook_probe.h"
+#include "drains/blocking_pods.h"
+#include "drains/eviction_holds.h"
+#include "drains/release_roles.h"
+#include "drains/surge_capacity.h"
+#include "drains/webhook_self_test.h"
 #include "input/missing_input.h"
 #include "kubeapi/decode.h"
 #include "kubeapi/event.h"
-#include "rebalancing/eviction_holds.h"
-#include "rebalancing/surge_capacity.h"
-#include "rebalancing/webhook_self_test.h"
 #include "shell/command.h"
 #include "snapshot/pod_moves.h"
 
@@ -60,13 +62,13 @@ bool webhookWorks(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api
 
 // Returns "" if the webhook would hold the pod in a drain.
 std::string causeAgainstHold(const rebalancing::MoveRules& rules, const kubeapi::Pod& pod) {
-  if (!rules.hasOptedIn(pod) || pod.meta.ns.view() == rebalancing::kNamespaceWithoutWebhook)
+  if (!rules.hasOptedIn(pod) || pod.meta.ns.view() == drains::kNamespaceWithoutWebhook)
     return planning::causeName(ReleaseCause::kNotOptedIn);
   if (const auto refusal = rules.disruption().releases().whyNot(pod))
     return planning::causeName(refusal->cause);
   const base::WallTime now = rules.snapshot().taken;
-  const bool lacks_time = rules.node(pod.spec.node_name) != nullptr &&
-                          rebalancing::holdDeadline(rules, pod, now) <= now;
+  const bool lacks_time =
+      rules.node(pod.spec.node_name) != nullptr && drains::holdDeadline(rules, pod, now) <= now;
   return lacks_time ? "on a spot node" : "";
 }
 
@@ -106,29 +108,28 @@ void noteUnprotectedReplicas(const rebalancing::MoveRules& rules, bool webhook_w
 base::Status addSurgeStatus(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api,
                             std::optional<bool> serves_webhook, rebalancing::Plan& plan) {
   const snapshot::Snapshot& snapshot = rules.snapshot();
-  rebalancing::DrainSummary summary;
+  drains::DrainSummary summary;
   if (rules.config().start_first.enabled) {
     summary.webhook_works = webhookWorks(rules, api, serves_webhook, plan);
     noteUnprotectedReplicas(rules, summary.webhook_works, plan);
   }
   for (const auto& node : snapshot.objects.all<kubeapi::Node>()) summary.add(*node);
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) summary.add(*pod);
-  rebalancing::DrainSigns signs;
+  drains::DrainSigns signs;
   signs.observe(summary, snapshot.taken);
   int free_turns = rules.config().start_first.max_starting_pods;
   for (const auto& released : rebalancing::releasedPods(rules.workloads())) {
-    plan.released.push_back(rebalancing::statusOf(rules, released));
-    free_turns -=
-        released.isForDrain() && !rebalancing::isHeld(*released.pod, snapshot.taken) ? 1 : 0;
+    plan.released.push_back(drains::statusOf(rules, released));
+    free_turns -= released.isForDrain() && !drains::isHeld(*released.pod, snapshot.taken) ? 1 : 0;
     if (const auto& evicted = released.release.last_eviction)
       signs.restoreEviction(released.pod->spec.node_name, *evicted);
   }
 
-  std::vector<rebalancing::BlockingPod> blocking = rebalancing::blockingPods(rules, signs);
+  std::vector<drains::BlockingPod> blocking = drains::blockingPods(rules, signs);
   const auto reported =
       api == nullptr || blocking.empty() ? ReportedRefusals() : reportedRefusals(*api);
-  rebalancing::SurgeCapacity capacity(rules, signs);
-  for (rebalancing::BlockingPod& each : blocking) {
+  drains::SurgeCapacity capacity(rules, signs);
+  for (drains::BlockingPod& each : blocking) {
     if (!each.refusal) each.refusal = capacity.whyWouldPreempt(each.pod);
     if (!each.refusal && reported && reported->contains(each.pod->meta.uid))
       each.refusal = reported->at(each.pod->meta.uid);
@@ -140,7 +141,7 @@ base::Status addSurgeStatus(const rebalancing::MoveRules& rules, k8sclient::ApiC
       each.refusal = {ReleaseCause::kWaiting,
                       "it can be released; the scheduler first lets other pods have scarce "
                       "capacity or quota, for up to three minutes"};
-    plan.blocking.push_back(rebalancing::statusOf(each));
+    plan.blocking.push_back(drains::statusOf(each));
   }
   return reported ? base::Status() : reported.error().withPrefix("listing NotReleased events");
 }

@@ -6,7 +6,7 @@
 
 #include "base/text.h"
 #include "cmd/kubectl-stowage/json_fields.h"
-#include "rebalancing/webhook_self_test.h"
+#include "drains/webhook_self_test.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -16,8 +16,8 @@ constexpr int kMaxProbedNamespaces = 10;
 
 WebhookProbe runSelfTest(k8sclient::ApiClient& api, std::string_view ns) {
   using enum WebhookProbe::Result;
-  using rebalancing::kSelfTestFailed;
-  using rebalancing::kSelfTestPod;
+  using drains::kSelfTestFailed;
+  using drains::kSelfTestPod;
   std::vector<std::string> warnings;
   const auto answer = api.create(
       k8sclient::resourcePath({"", "v1", "pods"}, ns, kSelfTestPod, "eviction"),
@@ -25,7 +25,7 @@ WebhookProbe runSelfTest(k8sclient::ApiClient& api, std::string_view ns) {
                   kSelfTestPod),
       {.query = {{"dryRun", "All"}}, .warnings = &warnings}, {});
   for (const std::string& warning : warnings) {
-    if (warning == rebalancing::kSelfTestPassed) return {kWorks};
+    if (warning == drains::kSelfTestPassed) return {kWorks};
     if (warning.starts_with(kSelfTestFailed))
       return {kFails, warning.substr(kSelfTestFailed.size())};
   }
@@ -70,7 +70,7 @@ WebhookProbe probeEvictionWebhook(k8sclient::ApiClient& api,
   WebhookProbe probe;
   int probed = 0;
   for (const kubeapi::NamespacePtr& ns : objects.all<kubeapi::Namespace>()) {
-    if (!rebalancing::isCoveredByWebhook(*ns, all_namespaces)) continue;
+    if (!drains::isCoveredByWebhook(*ns, all_namespaces)) continue;
     probe = runSelfTest(api, ns->meta.name.view());
     ++probed;
     if (probe.result != kUnknown || probed == kMaxProbedNamespaces) break;

@@ -12,7 +12,7 @@ namespace stowage::kubectl {
 
 using check::WebhookProbe;
 
-// Runs the test of rebalancing/webhook_self_test.h. If the user may not, it reads the events of the
+// Runs the test of drains/webhook_self_test.h. If the user may not, it reads the events of the
 // scheduler's Lease instead, unless `lease_namespace` is empty.
 WebhookProbe probeEvictionWebhook(k8sclient::ApiClient& api,
                                   const snapshot::ClusterObjects& objects, bool all_namespaces,

@@ -3,11 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "drains/webhook_self_test.h"
+#include "drains/webhook_view.h"
 #include "k8sclient/informer/informer.h"
 #include "kubeapi/owners.h"
-#include "rebalancing/eviction_holds.h"
-#include "rebalancing/webhook_self_test.h"
-#include "snapshot/pod_moves.h"
 #include "snapshot/released_pods.h"
 
 namespace stowage::scheduler_cmd {
@@ -21,13 +20,6 @@ constexpr const char* kEvictionIndex = "evictions";
 template <typename T>
 k8sclient::ObjectCache<T>& cacheOf(Watches& watches, const std::string& resource) {
   return dynamic_cast<k8sclient::Informer<T>&>(watches.informerOf(resource)).cache();
-}
-
-// The first key is the pod's Deployment. All released pods share a second key.
-IndexKeys keysByDeployment(const kubeapi::Pod& pod) {
-  if (const auto release = snapshot::releaseOf(pod))
-    return {rebalancing::workloadKeyOf(snapshot::givenBack(pod, *release)), snapshot::kReleased};
-  return planning::isOfDeployment(pod) ? IndexKeys{rebalancing::workloadKeyOf(pod)} : IndexKeys();
 }
 
 IndexKeys keysByOwner(const kubeapi::WorkloadController& set) {
@@ -58,8 +50,10 @@ void putIfFound(std::shared_ptr<const T> object, snapshot::Snapshot& snapshot) {
 
 }  // namespace
 
-EvictionCaches::EvictionCaches(Watches& watches, ControllerWatches& controllers)
-    : watches_(watches),
+EvictionCaches::EvictionCaches(k8sclient::ApiClient& api, Watches& watches,
+                               ControllerWatches& controllers)
+    : api_(api),
+      watches_(watches),
       controllers_(controllers),
       shared_(controllers.share()),
       pods_(cacheOf<kubeapi::Pod>(watches, "pods")),
@@ -67,7 +61,7 @@ EvictionCaches::EvictionCaches(Watches& watches, ControllerWatches& controllers)
       namespaces_(cacheOf<kubeapi::Namespace>(watches, "namespaces")),
       claims_(cacheOf<kubeapi::PersistentVolumeClaim>(watches, "persistentvolumeclaims")),
       volumes_(cacheOf<kubeapi::PersistentVolume>(watches, "persistentvolumes")) {
-  pods_.addIndex(kEvictionIndex, keysByDeployment);
+  pods_.addIndex(kEvictionIndex, drains::indexKeysOf);
   shared_.replica_sets.addIndex(kEvictionIndex, keysByOwner);
   shared_.budgets.addIndex(kEvictionIndex,
                            [](const auto& budget) { return IndexKeys{budget.meta.ns.str()}; });
@@ -90,39 +84,6 @@ base::Status EvictionCaches::status() const {
       return synced.withPrefix(resource);
   }
   return controllers_.sharedStatus();
-}
-
-kubeapi::PodPtr EvictionCaches::podOnClosedNode(std::string_view ns, std::string_view name) const {
-  const kubeapi::PodPtr pod = pods_.get(ns, name);
-  const kubeapi::NodePtr node = pod == nullptr ? nullptr : nodes_.get(pod->spec.node_name.view());
-  return node != nullptr && rebalancing::isCordonedOrDraining(*node) ? pod : nullptr;
-}
-
-void EvictionCaches::addPods(const kubeapi::PodPtr& pod, snapshot::Snapshot& snapshot) const {
-  for (const kubeapi::PodPtr& sibling :
-       pods_.byIndex(kEvictionIndex, keysByDeployment(*pod).at(0))) {
-    const kubeapi::NodePtr node = nodes_.get(sibling->spec.node_name.view());
-    snapshot.objects.put(sibling);
-    putIfFound(node, snapshot);
-    // One such pod decides the answer, and a Deployment can have thousands.
-    if (rebalancing::keepsServing(*sibling, node.get()) &&
-        !snapshot::hasSurgeDeletionCost(*sibling))
-      break;
-  }
-  snapshot.objects.put(pod);
-  putIfFound(nodes_.get(pod->spec.node_name.view()), snapshot);
-}
-
-void EvictionCaches::addLatestReleasedPod(snapshot::Snapshot& snapshot) const {
-  kubeapi::PodPtr latest;
-  base::WallTime latest_since;
-  for (const kubeapi::PodPtr& pod : pods_.byIndex(kEvictionIndex, snapshot::kReleased)) {
-    const base::WallTime since = snapshot::releaseOf(*pod)->since;
-    if (since <= latest_since || !snapshot::isActive(*pod)) continue;
-    latest = pod;
-    latest_since = since;
-  }
-  putIfFound(latest, snapshot);
 }
 
 void EvictionCaches::addControllers(const kubeapi::Pod& owned, snapshot::Snapshot& snapshot) const {
@@ -170,26 +131,33 @@ void EvictionCaches::addVolumes(const kubeapi::Pod& pod, snapshot::Snapshot& sna
   }
 }
 
-snapshot::Snapshot EvictionCaches::snapshotFor(const kubeapi::PodPtr& pod) const {
-  snapshot::Snapshot snapshot;
-  const auto release = snapshot::releaseOf(*pod);
-  const kubeapi::Pod owned = release ? snapshot::givenBack(*pod, *release) : *pod;
-  if (!planning::isOfDeployment(owned)) return snapshot;
-  putIfFound(namespaces_.get(pod->meta.ns.view()), snapshot);
-  // A ReplicaSet creates a pod before it updates its status. Reading the status first avoids
-  // mistaking a new pod for a refused one.
+void EvictionCaches::addRelatedObjects(const kubeapi::Pod& owned,
+                                       snapshot::Snapshot& snapshot) const {
+  putIfFound(namespaces_.get(owned.meta.ns.view()), snapshot);
   addControllers(owned, snapshot);
-  if (!release) addLatestReleasedPod(snapshot);
-  addPods(pod, snapshot);
   addSelectors(owned, snapshot);
   addVolumes(owned, snapshot);
-  return snapshot;
+}
+
+std::vector<kubeapi::PodPtr> EvictionCaches::podsByKey(const std::string& key) const {
+  return pods_.byIndex(kEvictionIndex, key);
+}
+
+base::Status EvictionCaches::annotate(const kubeapi::Pod& pod, const std::string& patch,
+                                      const std::stop_token& stop) {
+  const k8sclient::CallOptions options{.timeout = std::chrono::seconds(10),
+                                       .query = {{"fieldManager", "stowage-rebalancer"}},
+                                       .repeat_refused = true};
+  const auto answer = api_.patch(
+      k8sclient::resourcePath({"", "v1", "pods"}, pod.meta.ns.view(), pod.meta.name.view()),
+      k8sclient::PatchType::kMerge, patch, options, stop);
+  return answer ? base::Status() : answer.error().toStatus();
 }
 
 std::vector<std::string> EvictionCaches::protectedNamespaces(bool all_namespaces) const {
   std::vector<std::string> names;
   for (const kubeapi::NamespacePtr& ns : namespaces_.list()) {
-    if (rebalancing::isCoveredByWebhook(*ns, all_namespaces)) names.push_back(ns->meta.name.str());
+    if (drains::isCoveredByWebhook(*ns, all_namespaces)) names.push_back(ns->meta.name.str());
   }
   std::ranges::sort(names);
   return names;

@@ -1,6 +1,6 @@
-// EvictionCaches finds the objects that decide about one eviction. It reads indexes of the
+// EvictionCaches implements the port of the eviction webhook. It reads indexes of the
 // informers' caches, so an answer neither waits for the scheduling thread nor depends on the size
-// of the cluster. Thread safe. The watches outlive it.
+// of the cluster. Thread safe. Its arguments outlive it.
 #pragma once
 
 #include <string>
@@ -8,32 +8,39 @@
 
 #include "cmd/scheduler/rebalance/controller_watches.h"
 #include "cmd/scheduler/watch/watches.h"
+#include "drains/webhook_cluster.h"
 
 namespace stowage::scheduler_cmd {
 
-class EvictionCaches {
+class EvictionCaches final : public drains::WebhookCluster {
  public:
   // Starts the informers that a standby does not otherwise run. Call it before the rebalancer
   // starts.
-  EvictionCaches(Watches& watches, ControllerWatches& controllers);
+  EvictionCaches(k8sclient::ApiClient& api, Watches& watches, ControllerWatches& controllers);
 
   // Fails with kUnavailable until the first lists have arrived, and with kForbidden if one is
   // refused.
   [[nodiscard]] base::Status status() const;
-  // Returns null unless the pod exists, and its node is cordoned or tainted for removal.
-  [[nodiscard]] kubeapi::PodPtr podOnClosedNode(std::string_view ns, std::string_view name) const;
-  // Returns what rebalancing::reviewEviction() needs.
-  [[nodiscard]] snapshot::Snapshot snapshotFor(const kubeapi::PodPtr& pod) const;
   // Returns the sorted names of the namespaces whose evictions should reach the webhook.
   [[nodiscard]] std::vector<std::string> protectedNamespaces(bool all_namespaces) const;
 
+  [[nodiscard]] kubeapi::PodPtr pod(std::string_view ns, std::string_view name) const override {
+    return pods_.get(ns, name);
+  }
+  [[nodiscard]] kubeapi::NodePtr node(const base::Symbol& name) const override {
+    return nodes_.get(name.view());
+  }
+  [[nodiscard]] std::vector<kubeapi::PodPtr> podsByKey(const std::string& key) const override;
+  void addRelatedObjects(const kubeapi::Pod& owned, snapshot::Snapshot& snapshot) const override;
+  base::Status annotate(const kubeapi::Pod& pod, const std::string& patch,
+                        const std::stop_token& stop) override;
+
  private:
-  void addPods(const kubeapi::PodPtr& pod, snapshot::Snapshot& snapshot) const;
-  void addLatestReleasedPod(snapshot::Snapshot& snapshot) const;
   void addControllers(const kubeapi::Pod& owned, snapshot::Snapshot& snapshot) const;
   void addSelectors(const kubeapi::Pod& owned, snapshot::Snapshot& snapshot) const;
   void addVolumes(const kubeapi::Pod& pod, snapshot::Snapshot& snapshot) const;
 
+  k8sclient::ApiClient& api_;
   const Watches& watches_;
   const ControllerWatches& controllers_;
   const ControllerWatches::SharedCaches shared_;

@@ -4,13 +4,12 @@
 
 #include <utility>
 
-#include "rebalancing/reporter.h"
-#include "rebalancing/webhook_self_test.h"
+#include "drains/webhook_self_test.h"
 
 namespace stowage::scheduler_cmd {
 namespace {
 
-using rebalancing::EvictionVerdict;
+using drains::EvictionVerdict;
 
 base::Counter& evictionCounter(base::MetricSink& metrics, const char* result) {
   return metrics.counter(
@@ -25,8 +24,6 @@ base::Counter& evictionCounter(base::MetricSink& metrics, const char* result) {
 
 EvictionMetrics::EvictionMetrics(base::MetricSink& metrics)
     : invalid(evictionCounter(metrics, "invalid")),
-      holds(metrics.counter("stowage_eviction_webhook_holds_total",
-                            "Evictions that were held, without their retries.", {})),
       duration(metrics.histogram("stowage_eviction_webhook_request_duration_seconds",
                                  "Time to decide about an eviction, without the TLS handshake.", {},
                                  base::exponentialBuckets(0.0001, 2, 15))) {
@@ -38,37 +35,24 @@ EvictionMetrics::EvictionMetrics(base::MetricSink& metrics)
 std::string EvictionHandler::selfTestWarning(const config::SchedulerConfig& config) const {
   const std::string problem =
       config.start_first.enabled ? caches_.status().message() : "startFirst is off";
-  if (problem.empty()) return std::string(rebalancing::kSelfTestPassed);
-  return std::string(rebalancing::kSelfTestFailed) + problem;
+  if (problem.empty()) return std::string(drains::kSelfTestPassed);
+  return std::string(drains::kSelfTestFailed) + problem;
 }
 
-// `pod` is null unless its node is cordoned or tainted for removal.
 EvictionVerdict EvictionHandler::decide(const kubeapi::PodPtr& pod,
                                         const config::SchedulerConfig& config) {
   constexpr auto kError = EvictionVerdict::Result::kError;
   if (!config.start_first.enabled) return {};
   if (const base::Status usable = caches_.status(); !usable.ok()) return {kError, usable.message()};
-  if (pod == nullptr) return {};
-
-  snapshot::Snapshot snapshot = caches_.snapshotFor(pod);
-  snapshot.taken = clock_.wallNow();
-  const rebalancing::History no_moves;
-  const rebalancing::MoveRules rules(snapshot, config, no_moves);
-  const auto earlier = recorder_.attemptsOf(*pod);
-  EvictionVerdict verdict = rebalancing::reviewEviction(rules, pod, earlier);
-  if (!verdict.attempts) return verdict;
-  if (const base::Status recorded = recorder_.record(pod, *verdict.attempts); !recorded.ok())
-    return {kError, "the scheduler cannot annotate the pod: " + recorded.message()};
-  if (verdict.attempts->holds > (earlier ? earlier->holds : 0)) metrics_.holds.increment();
-  return verdict;
+  return pod == nullptr ? EvictionVerdict() : reviewer_.review(pod, config);
 }
 
 std::string EvictionHandler::review(const EvictionRequest& request,
                                     const config::SchedulerConfig& config) {
   if (request.dry_run)
     return allowingReview(request,
-                          request.pod == rebalancing::kSelfTestPod ? selfTestWarning(config) : "");
-  const kubeapi::PodPtr pod = caches_.podOnClosedNode(request.ns, request.pod);
+                          request.pod == drains::kSelfTestPod ? selfTestWarning(config) : "");
+  const kubeapi::PodPtr pod = caches_.pod(request.ns, request.pod);
   const EvictionVerdict verdict = decide(pod, config);
   metrics_.by_result.at(static_cast<std::size_t>(verdict.result))->increment();
   if (verdict.result == EvictionVerdict::Result::kHeld)
@@ -77,14 +61,6 @@ std::string EvictionHandler::review(const EvictionRequest& request,
     return allowingReview(request);
 
   const kubeapi::ObjectMeta& meta = pod->meta;
-  events_.record({true,
-                  "NotHeld",
-                  "Rebalancing",
-                  "Its eviction does not wait for a new pod: " + verdict.message,
-                  {meta.ns, meta.name, meta.uid},
-                  std::nullopt,
-                  meta.resource_version,
-                  rebalancing::kRebalancer});
   // The reason can name other objects, and the caller is not authenticated.
   return allowingReview(
       request,

@@ -41,19 +41,16 @@ serving::ServingOptions webhookServingOptions(const Options& options) {
 
 void EvictionWebhook::announceMetrics(base::MetricSink& metrics) {
   const EvictionMetrics registered(metrics);
+  drains::holdsCounter(metrics);
   metrics.announce(webhookCertificateFamily());
 }
 
 // The metrics stowage_serving_* describe the scheduler's other port, so this server reports none.
 EvictionWebhook::EvictionWebhook(const Options& options, Dependencies dependencies)
     : deps_(std::move(dependencies)),
-      caches_(deps_.watches, deps_.controllers),
-      recorder_(deps_.api, deps_.clock,
-                [this](const kubeapi::Pod& pod) {
-                  return caches_.podOnClosedNode(pod.meta.ns.view(), pod.meta.name.view()) !=
-                         nullptr;
-                }),
-      handler_(caches_, recorder_, deps_.clock, deps_.events, deps_.metrics),
+      caches_(deps_.api, deps_.watches, deps_.controllers),
+      reviewer_(caches_, deps_.clock, deps_.events, deps_.metrics),
+      handler_(caches_, reviewer_, deps_.clock, deps_.metrics),
       server_(webhookServingOptions(options), deps_.health, deps_.reviewer, deps_.clock,
               base::nullMetricSink()) {
   server_.handleOpenPost("/evictions", [this](const serving::HttpCall& call) {
@@ -67,7 +64,8 @@ EvictionWebhook::EvictionWebhook(const Options& options, Dependencies dependenci
   });
   deps_.works = true;
   keepServing();
-  recording_ = std::jthread([this](const std::stop_token& stop) { recorder_.run(stop); });
+  recording_ =
+      std::jthread([this](const std::stop_token& stop) { reviewer_.recorder().run(stop); });
   supervising_ = std::jthread([this](const std::stop_token& stop) { supervise(stop); });
 }
 

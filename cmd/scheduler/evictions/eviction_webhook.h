@@ -51,7 +51,7 @@ class EvictionWebhook {
 
   const Dependencies deps_;
   EvictionCaches caches_;
-  AttemptRecorder recorder_;
+  drains::EvictionReviewer reviewer_;
   EvictionHandler handler_;
   serving::HttpsServer server_;
   std::jthread recording_;

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "rebalancing/webhook_self_test.h"
+#include "drains/webhook_self_test.h"
 
 namespace stowage::scheduler_cmd {
 namespace {
@@ -22,8 +22,8 @@ constexpr int kProbesAfterFailure = 12;
 // Returns "" if the webhook works, and nullopt if the API server itself did not answer.
 std::optional<std::string> probeWebhook(k8sclient::ApiClient& api, const std::string& ns,
                                         const std::stop_token& stop) {
-  using rebalancing::kSelfTestFailed;
-  using rebalancing::kSelfTestPod;
+  using drains::kSelfTestFailed;
+  using drains::kSelfTestPod;
   std::vector<std::string> warnings;
   const k8sclient::CallOptions options{.query = {{"dryRun", "All"}}, .warnings = &warnings};
   const std::string body =
@@ -34,7 +34,7 @@ std::optional<std::string> probeWebhook(k8sclient::ApiClient& api, const std::st
       api.create(k8sclient::resourcePath({"", "v1", "pods"}, ns, kSelfTestPod, "eviction"), body,
                  options, stop);
   for (const std::string& warning : warnings) {
-    if (warning == rebalancing::kSelfTestPassed) return "";
+    if (warning == drains::kSelfTestPassed) return "";
     if (warning.starts_with(kSelfTestFailed)) return warning.substr(kSelfTestFailed.size());
   }
   if (!answer && answer.error().http_status == 0) return std::nullopt;

@@ -1,5 +1,5 @@
 // The API server silently ignores a webhook that it cannot reach. WebhookSelfTest notices that by
-// sending dry-run evictions (rebalancing/webhook_self_test.h). Not thread safe. The client outlives
+// sending dry-run evictions (drains/webhook_self_test.h). Not thread safe. The client outlives
 // it.
 #pragma once
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "cmd/scheduler/rebalance/controller_watches.h"
+#include "drains/drain_signs.h"
 #include "k8sclient/rest/api_client.h"
 #include "rebalancing/cluster.h"
 #include "scheduling/loop.h"
@@ -19,7 +20,7 @@ struct ClusterAccess {
   base::Clock& clock;
   scheduling::EventSink& events;
   std::function<snapshot::ClusterObjects()> objects;  // what the informers hold now
-  std::function<rebalancing::DrainSummary()> summary;
+  std::function<drains::DrainSummary()> summary;
   std::string history_namespace;
   std::string history_name;
   std::uint64_t seed = 0;
@@ -34,7 +35,6 @@ class LiveCluster final : public rebalancing::Cluster {
         controllers_(access.api, access.clock, access.seed) {}
 
   base::Result<snapshot::Snapshot> snapshot() override;
-  rebalancing::DrainSummary drainSummary() override { return access_.summary(); }
   base::Result<std::shared_ptr<const snapshot::UsageSample>> podUsage() override;
   base::Result<std::string> autoscalerStatus() override;
   base::Result<std::string> versionOf(const rebalancing::ObjectName& object) override;

@@ -6,6 +6,7 @@
 
 #include "base/log.h"
 #include "cmd/scheduler/pages/ask_loop.h"
+#include "drains/drain_controller.h"
 
 namespace stowage::scheduler_cmd {
 
@@ -17,7 +18,8 @@ RebalanceThreads::RebalanceThreads(ClusterAccess access, const config::Scheduler
                                "Nodes that pods avoid because of their real usage.", {})),
       reconfigured_(access_.clock),
       cluster_(access_, stop_.get_token()),
-      rebalancer_(cluster_, access_.clock, access_.events, metrics),
+      rebalancer_(cluster_, access_.clock, access_.events, metrics,
+                  drains::drainController(access_.summary)),
       config_(std::make_shared<const config::SchedulerConfig>(config)) {}
 
 void RebalanceThreads::configure(const config::SchedulerConfig& config) {

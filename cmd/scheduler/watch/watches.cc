@@ -150,7 +150,7 @@ std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watch
   const base::MutexLock lock(mutex_);
   listers_.emplace_back(listerOf(informer->cache()));
   if constexpr (kIsPod<T> || std::is_same_v<T, kubeapi::Node>) {
-    summarizers_.emplace_back([&cache = informer->cache()](rebalancing::DrainSummary& summary) {
+    summarizers_.emplace_back([&cache = informer->cache()](drains::DrainSummary& summary) {
       for (const auto& object : cache.list()) summary.add(*object);
     });
   }
@@ -263,17 +263,17 @@ snapshot::ClusterObjects Watches::objects() const {
 }
 
 void Watches::noteEviction(const kubeapi::PodPtr& pod) {
-  const auto evicted = rebalancing::evictionTimeOf(*pod);
+  const auto evicted = drains::evictionTimeOf(*pod);
   if (!evicted) return;
   const base::MutexLock lock(evicted_mutex_);
   std::erase_if(last_evicted_, [&](const auto& each) {
-    return rebalancing::evictionTimeOf(*each.second) < *evicted - std::chrono::minutes(5);
+    return drains::evictionTimeOf(*each.second) < *evicted - std::chrono::minutes(5);
   });
   last_evicted_[pod->spec.node_name] = pod;
 }
 
-rebalancing::DrainSummary Watches::drainSummary() const {
-  rebalancing::DrainSummary summary;
+drains::DrainSummary Watches::drainSummary() const {
+  drains::DrainSummary summary;
   const base::MutexLock lock(mutex_);
   for (const auto& summarize : summarizers_) summarize(summary);
   const base::MutexLock evicted_lock(evicted_mutex_);

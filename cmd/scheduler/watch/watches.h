@@ -26,8 +26,8 @@
 #include "base/mutex.h"
 #include "base/status.h"
 #include "base/stop_tree.h"
+#include "drains/drain_signs.h"
 #include "k8sclient/rest/api_client.h"
-#include "rebalancing/cluster.h"
 #include "scheduling/loop.h"
 #include "snapshot/cluster_objects.h"
 
@@ -65,7 +65,7 @@ class Watches {
 
   // What the informers hold now, by namespace and name. The scheduling thread may be behind it.
   [[nodiscard]] snapshot::ClusterObjects objects() const;
-  [[nodiscard]] rebalancing::DrainSummary drainSummary() const;
+  [[nodiscard]] drains::DrainSummary drainSummary() const;
   // The resource must be one of resources().
   [[nodiscard]] k8sclient::AnyInformer& informerOf(const std::string& resource);
 
@@ -101,7 +101,7 @@ class Watches {
   using Lister = std::function<void(snapshot::ClusterObjects&)>;
   mutable base::Mutex mutex_;
   std::vector<Lister> listers_ GUARDED_BY(mutex_);
-  std::vector<std::function<void(rebalancing::DrainSummary&)>> summarizers_ GUARDED_BY(mutex_);
+  std::vector<std::function<void(drains::DrainSummary&)>> summarizers_ GUARDED_BY(mutex_);
   // The last evicted pod of each node. It may be gone before the next summary reads the caches.
   mutable base::Mutex evicted_mutex_;
   std::map<base::Symbol, kubeapi::PodPtr> last_evicted_ GUARDED_BY(evicted_mutex_);

@@ -1,2 +1,2 @@
-stowage_library(stowage_testing_rebalancing DEPS stowage_rebalancing stowage_testing_builders)
+stowage_library(stowage_testing_rebalancing DEPS stowage_drains stowage_testing_builders)
 target_include_directories(stowage_testing_rebalancing PUBLIC ${CMAKE_SOURCE_DIR}/tests)

@@ -4,6 +4,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "drains/drain_controller.h"
+
 namespace stowage::testing {
 
 using scheduling::PodChange;
@@ -43,8 +45,9 @@ void ModelCluster::killLeader() {
   scheduler_->setHotNodes(hot_nodes);
   for (const auto& [name, node] : nodes) scheduler_->handle(scheduling::NodeChange{nullptr, node});
   for (const auto& [name, pod] : pods) scheduler_->handle(PodChange{nullptr, pod.object});
-  rebalancer_ = std::make_unique<rebalancing::Rebalancer>(static_cast<Cluster&>(*this), clock,
-                                                          events, metrics);
+  rebalancer_ = std::make_unique<rebalancing::Rebalancer>(
+      static_cast<Cluster&>(*this), clock, events, metrics,
+      drains::drainController([this] { return drainSummary(); }));
   rebalancer_->configure(config);
   observer->leaderChanged();
 }

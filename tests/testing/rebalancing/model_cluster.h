@@ -13,8 +13,9 @@
 #include <string>
 #include <vector>
 
+#include "drains/drain_signs.h"
+#include "drains/eviction_holds.h"
 #include "rebalancing/cluster.h"
-#include "rebalancing/eviction_holds.h"
 #include "rebalancing/rebalancer.h"
 #include "scheduling/scheduler.h"
 #include "testing/rebalancing/model_workload.h"
@@ -73,7 +74,7 @@ class ModelCluster final : private rebalancing::Cluster {
   // --pod-selector.
   void drain(const Symbol& node, const ModelWorkload* selected = nullptr);
   // Asks the eviction webhook, and records the attempt. It does not evict the pod.
-  rebalancing::EvictionVerdict askWebhook(ModelPod& pod);
+  drains::EvictionVerdict askWebhook(ModelPod& pod);
   void killLeader();
   // The last write of the former leader reaches the API server, or reaches it again. False: it is
   // refused as a conflict.
@@ -166,7 +167,7 @@ class ModelCluster final : private rebalancing::Cluster {
   base::Result<snapshot::Snapshot> snapshot() override;
   base::Result<std::shared_ptr<const snapshot::UsageSample>> podUsage() override { return usage; }
   base::Result<std::string> autoscalerStatus() override { return autoscaler_status; }
-  rebalancing::DrainSummary drainSummary() override;
+  drains::DrainSummary drainSummary();
   base::Result<std::string> versionOf(const rebalancing::ObjectName& object) override;
   rebalancing::ReservationResult withReservations(Call call) override;
   rebalancing::EvictionResult evict(const kubeapi::Pod& pod, bool dry_run) override;

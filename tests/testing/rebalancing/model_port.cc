@@ -151,8 +151,8 @@ base::Result<snapshot::Snapshot> ModelCluster::snapshot() {
   return all;
 }
 
-rebalancing::DrainSummary ModelCluster::drainSummary() {
-  rebalancing::DrainSummary seen{.webhook_works = webhook_works};
+drains::DrainSummary ModelCluster::drainSummary() {
+  drains::DrainSummary seen{.webhook_works = webhook_works};
   if (const auto& frozen = watches_frozen.objects) {
     for (const auto& pod : frozen->all<kubeapi::Pod>()) seen.add(*pod);
     for (const auto& node : frozen->all<kubeapi::Node>()) seen.add(*node);
@@ -279,14 +279,14 @@ EvictionResult ModelCluster::requestMove(const kubeapi::Pod& pod, bool wanted,
   return {};
 }
 
-rebalancing::EvictionVerdict ModelCluster::askWebhook(ModelPod& pod) {
+drains::EvictionVerdict ModelCluster::askWebhook(ModelPod& pod) {
   const snapshot::Snapshot seen = snapshot().value();
   const rebalancing::History no_moves;
   const rebalancing::MoveRules rules(seen, config, no_moves);
-  auto verdict = rebalancing::reviewEviction(rules, pod.object,
-                                             rebalancing::currentAttempts(*pod.object, seen.taken));
-  if (verdict.attempts && rebalancing::needsRecording(*pod.object, *verdict.attempts))
-    applyPatch(pod, rebalancing::attemptsPatch(*pod.object, verdict.attempts));
+  auto verdict =
+      drains::reviewEviction(rules, pod.object, drains::currentAttempts(*pod.object, seen.taken));
+  if (verdict.attempts && drains::needsRecording(*pod.object, *verdict.attempts))
+    applyPatch(pod, drains::attemptsPatch(*pod.object, verdict.attempts));
   return verdict;
 }
 
@@ -296,7 +296,7 @@ void ModelCluster::drain(const Symbol& node, const ModelWorkload* selected) {
         (selected != nullptr && pod.workload != selected))
       continue;
     const bool is_held =
-        webhook_works && askWebhook(pod).result == rebalancing::EvictionVerdict::Result::kHeld;
+        webhook_works && askWebhook(pod).result == drains::EvictionVerdict::Result::kHeld;
     if (is_held || disruptionsAllowed(*pod.workload) <= 0) continue;
     edit(pod, [&](kubeapi::Pod& object) {
       object.status.conditions.push_back(

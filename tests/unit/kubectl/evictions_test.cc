@@ -7,10 +7,10 @@
 #include "cmd/kubectl-stowage/check/check_reader.h"
 #include "cmd/kubectl-stowage/rebalance/installed.h"
 #include "cmd/kubectl-stowage/rebalance/surge_status.h"
+#include "drains/webhook_self_test.h"
 #include "input/read_cluster.h"
 #include "k8sclient/config/base64.h"
 #include "rebalancing/move_rules.h"
-#include "rebalancing/webhook_self_test.h"
 #include "serving/self_signed.h"
 #include "testing/api/scripted_api_client.h"
 
@@ -49,7 +49,7 @@ struct WebhookApiServer final : k8sclient::ApiClient {
   }
 
   std::map<std::string, std::string> answers;
-  std::string warning{rebalancing::kSelfTestPassed};
+  std::string warning{drains::kSelfTestPassed};
   std::string forbidden = "nothing";  // the end of the paths that the user may not call
   std::string refused = "nothing";    // a part of the reviews that the scheduler fails
 };
@@ -143,7 +143,7 @@ TEST_F(Evictions, OnlyTheWarningOfTheWebhookPassesTheTest) {
   EXPECT_EQ(report(), "good   the eviction webhook works\n");
   api.warning = "another webhook was here";
   EXPECT_THAT(report(), AllOf(StartsWith("wrong"), HasSubstr("default did not reach it")));
-  api.warning = std::string(rebalancing::kSelfTestFailed) + "it has no cache";
+  api.warning = std::string(drains::kSelfTestFailed) + "it has no cache";
   EXPECT_THAT(report(), AllOf(StartsWith("wrong"), HasSubstr("fails: it has no cache")));
 }
 
@@ -208,7 +208,7 @@ TEST_F(Evictions, TheLastCertificateOfTheBundleCounts) {
 }
 
 TEST_F(Evictions, PermissionsAreReviewedByName) {
-  api.refused = rebalancing::kSelfTestPod;
+  api.refused = drains::kSelfTestPod;
   EXPECT_THAT(report("permissions"), StartsWith("wrong  home/one may not create pods/eviction"));
   install("rebalancing: {mode: Enabled}", "0");
   EXPECT_THAT(report("permissions"), StartsWith("good"));

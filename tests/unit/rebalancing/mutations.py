@@ -20,7 +20,7 @@ STORE = "lib/rebalancing/history_store.cc"
 WORKLOADS = "lib/rebalancing/workloads.cc"
 WORKLOAD_RULES = "lib/rebalancing/workload_rules.cc"
 REBALANCER = "lib/rebalancing/rebalancer.cc"
-RELEASES = "lib/rebalancing/surge_controller.cc"
+RELEASES = "lib/drains/drain_controller.cc"
 RELEASE_RULES = "lib/planning/rules/release_rules.cc"
 RESERVATIONS = "lib/scheduling/cycle/move_reservations.cc"
 CHECK = "lib/scheduling/algorithm/move_check.cc"
@@ -129,8 +129,8 @@ MUTATIONS = [
     (
         "orphan: a new leader leaves a released pod",
         RELEASES,
-        "if (!released.isForDrain()) return GiveBack{",
-        "if (!released.isForDrain()) return {};\n  if (false) return GiveBack{",
+        "any_of(context_.moving, is_same))",
+        "any_of(context_.moving, is_same) || !whyReleaseEnds(rules, released))",
     ),
     (
         "undo: the ReplicaSet chooses the pod that it deletes",

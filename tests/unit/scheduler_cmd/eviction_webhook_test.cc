@@ -2,16 +2,13 @@
 #include <gmock/gmock.h>
 
 #include "cmd/scheduler/evictions/admission_review.h"
-#include "cmd/scheduler/evictions/attempt_recorder.h"
 #include "cmd/scheduler/evictions/self_test.h"
-#include "rebalancing/webhook_self_test.h"
+#include "drains/webhook_self_test.h"
 #include "testing/api/scripted_api_client.h"
-#include "testing/builders/pod_builder.h"
 
 namespace stowage::scheduler_cmd {
 namespace {
 
-using namespace std::chrono_literals;
 using ::testing::HasSubstr;
 
 std::string reviewWith(const std::string& fields) {
@@ -50,46 +47,6 @@ TEST(AdmissionReview, ARefusalHasTheCode429AndNoRetryAfter) {
           R"("allowed":false,"status":{"code":429,"reason":"TooManyRequests","message":"wait"})"));
 }
 
-class AttemptRecorderTest : public ::testing::Test {
- protected:
-  base::Status hold() {
-    base::Status status = recorder_.record(pod_, {clock_.wallNow(), 1, clock_.wallNow()});
-    recorder_.flush({});
-    return status;
-  }
-
-  testing::ScriptedApiClient api_;
-  base::ManualClock clock_;
-  bool is_closed_ = true;
-  const kubeapi::PodPtr pod_ = testing::makePod("web").build();
-  AttemptRecorder recorder_{api_, clock_, [this](const kubeapi::Pod&) { return is_closed_; }};
-};
-
-TEST_F(AttemptRecorderTest, ManyRequestsCauseOneWrite) {
-  api_.otherwise([](const auto&, const auto&) { return "{}"; });
-  for (int i = 0; i < 50; ++i) EXPECT_TRUE(hold().ok());
-  ASSERT_EQ(api_.calls().size(), 1U);
-  EXPECT_THAT(api_.calls()[0].body, HasSubstr("heldSince"));
-}
-
-TEST_F(AttemptRecorderTest, OnlyAnUncordonRestartsAHoldWhoseAnnotationWasRemoved) {
-  api_.answer("{}").answer("{}");
-  const base::WallTime first = clock_.wallNow();
-  EXPECT_TRUE(hold().ok());
-  clock_.advance(20s);
-  EXPECT_TRUE(hold().ok());
-  EXPECT_EQ(recorder_.attemptsOf(*pod_).value().held_since, first);
-  is_closed_ = false;
-  recorder_.flush({});
-  EXPECT_FALSE(recorder_.attemptsOf(*pod_).has_value());
-}
-
-TEST_F(AttemptRecorderTest, ARefusedWriteIsReportedAtTheNextAttempt) {
-  api_.fail(testing::apiError(403, "Forbidden", "a policy denies it"));
-  EXPECT_TRUE(hold().ok());
-  EXPECT_THAT(hold().message(), HasSubstr("a policy denies it"));
-}
-
 TEST(WebhookSelfTest, ReportsTheThirdFailureButNoOutageOfTheApiServer) {
   testing::ScriptedApiClient api;
   WebhookSelfTest self_test(api);
@@ -111,8 +68,7 @@ TEST(WebhookSelfTest, FailsWhileOneOfTwoReplicasIsUnreachable) {
   bool both_answer = false;
   int requests = 0;
   api.otherwise([&](const testing::AskedCall& call, const auto&) {
-    if (both_answer || ++requests % 2 == 0)
-      call.warnings->emplace_back(rebalancing::kSelfTestPassed);
+    if (both_answer || ++requests % 2 == 0) call.warnings->emplace_back(drains::kSelfTestPassed);
     return tl::unexpected(testing::apiError(404, "NotFound"));
   });
   WebhookSelfTest self_test(api);

@@ -1,4 +1,4 @@
-#include "rebalancing/surge_capacity.h"
+#include "drains/surge_capacity.h"
 
 #include <algorithm>
 #include <utility>
@@ -7,7 +7,7 @@
 #include "simulation/policies.h"
 #include "snapshot/pod_moves.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 namespace {
 
 using simulation::VirtualCluster;
@@ -196,4 +196,4 @@ bool SurgeCapacity::displacesNeighbours(const kubeapi::PodPtr& pod) {
   return displaces;
 }
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

@@ -1,23 +1,14 @@
-#include "rebalancing/surge_turns.h"
+#include "drains/surge_turns.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "config/go_duration.h"
-#include "rebalancing/pod_releaser.h"
+#include "drains/durations.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 namespace {
-
-// Most drains follow their cordon within minutes, and should find the surge pod ready.
-constexpr base::Duration kFirstTurn = std::chrono::minutes(5);
-constexpr base::Duration kLaterTurn = std::chrono::minutes(1);
-constexpr base::Duration kMinPause = std::chrono::seconds(30);
-// Tenants choose their probes and deadlines, so these must not make other pods wait without limit.
-constexpr base::Duration kMaxContendedStart = std::chrono::minutes(30);
-// A startupProbe begins only after a node has been added and the image has been pulled.
-constexpr base::Duration kTimeBeforeProbes = std::chrono::minutes(2);
 
 // Sidecars start one after another, and then all other containers start together.
 base::Duration startupProbeTime(const kubeapi::Pod& pod) {
@@ -41,8 +32,9 @@ base::Duration observedStartTime(const kubeapi::Pod& pod) {
 // The minimum doubles after each failure, so that an application that exceeds its allowance starts
 // in the end.
 base::Duration startTimeout(const Turn& turn) {
-  const int minutes = !turn.is_contended ? 10 : (turn.is_draining ? 5 : 2);
-  const base::Duration minimum = std::chrono::minutes(minutes << std::min(turn.failed_starts, 3));
+  const base::Duration first =
+      turn.is_contended ? turnLimits(turn.is_draining).contended_start : kUncontendedStart;
+  const base::Duration minimum = first * (1 << std::min(turn.failed_starts, 3));
   const base::Duration allowed =
       std::max(turn.allowance.expected, turn.allowance.progress_deadline);
   return std::max(minimum, turn.is_contended ? std::min(allowed, kMaxContendedStart) : allowed);
@@ -94,4 +86,4 @@ base::Duration pauseAfter(const Turn& turn, GiveBack::Cause cause,
   return std::min(std::clamp(growing, kMinPause, kMaxPause), settings.drain_timeout);
 }
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

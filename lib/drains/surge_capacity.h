@@ -7,10 +7,11 @@
 #include <optional>
 #include <span>
 
-#include "rebalancing/release_review.h"
+#include "drains/drain_signs.h"
+#include "drains/vocabulary.h"
 #include "simulation/virtual_cluster.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 
 // A scheduler has found no free capacity for the pod. Placeholders of negative priority do not
 // count.
@@ -56,4 +57,4 @@ class SurgeCapacity {
   bool has_competitors_ = false;
 };
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

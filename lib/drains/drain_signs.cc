@@ -1,22 +1,15 @@
-#include "rebalancing/drain_signs.h"
+#include "drains/drain_signs.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "conventions/node_keys.h"
-#include "rebalancing/eviction_attempts.h"
-#include "rebalancing/webhook_self_test.h"
+#include "drains/durations.h"
+#include "drains/eviction_attempts.h"
+#include "drains/webhook_self_test.h"
 #include "snapshot/released_pods.h"
 
-namespace stowage::rebalancing {
-namespace {
-
-// A drain that has evicted nothing for this long was probably cancelled. EKS gives up then, too.
-constexpr base::Duration kEvictionSignLifetime = std::chrono::minutes(15);
-// Allows for a late watch of the nodes, and for timestamps in whole seconds.
-constexpr base::Duration kCordonTimeTolerance = std::chrono::seconds(3);
-
-}  // namespace
+namespace stowage::drains {
 
 bool isCordonedOrDraining(const kubeapi::Node& node) {
   return node.unschedulable || conventions::isBeingRemoved(node);
@@ -121,4 +114,4 @@ base::Duration DrainSigns::cordonAge(const base::Symbol& node) const {
   return found == cordons_.end() ? base::Duration() : now_ - found->second.first_seen;
 }
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

@@ -7,20 +7,15 @@
 #include <string>
 
 #include "base/clock.h"
+#include "drains/durations.h"
 #include "kubeapi/pod.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 
 inline constexpr const char* kEvictionAnnotation = "stowage.dev/eviction";
-// Retries of an eviction update the annotation at most this often.
-inline constexpr base::Duration kAttemptRefresh = std::chrono::seconds(10);
-// An evictor that has not retried for a minute has given up.
-inline constexpr base::Duration kMaxRetryGap = std::chrono::minutes(1) + kAttemptRefresh;
 // A drain that was aborted and is started again gets a second hold. There is no third one, so that
 // an evictor that rarely retries still succeeds, and forged requests start few surge pods.
 inline constexpr int kMaxHolds = 2;
-// The count of holds starts again after this time without an attempt.
-inline constexpr base::Duration kAttemptLifetime = std::chrono::hours(1);
 
 struct EvictionAttempts {
   base::WallTime last{};
@@ -45,4 +40,4 @@ bool needsRecording(const kubeapi::Pod& pod, const EvictionAttempts& attempts);
 // Returns a merge patch that sets the annotation, or removes it.
 std::string attemptsPatch(const kubeapi::Pod& pod, const std::optional<EvictionAttempts>& attempts);
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

@@ -9,9 +9,9 @@
 #include <set>
 #include <string>
 
-#include "rebalancing/move_rules.h"
+#include "drains/vocabulary.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 
 class QuotaShortages {
  public:
@@ -37,4 +37,4 @@ class QuotaShortages {
   base::WallTime now_{};
 };
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

@@ -7,13 +7,11 @@
 #include <span>
 #include <string>
 
-#include "rebalancing/drain_context.h"
-#include "rebalancing/release_review.h"
+#include "drains/drain_signs.h"
+#include "drains/durations.h"
+#include "drains/vocabulary.h"
 
-namespace stowage::rebalancing {
-
-// A running drain retries a refused eviction within this time. kubectl does so every five seconds.
-inline constexpr base::Duration kDrainRetry = std::chrono::seconds(15);
+namespace stowage::drains {
 
 class PodReleaser {
  public:
@@ -25,11 +23,19 @@ class PodReleaser {
 
   // Returns true if the API server may have applied the release.
   bool release(const MoveRules& rules, const kubeapi::PodPtr& pod, const DrainSigns& signs);
-  // Returns what the undo waits for, or nullopt if the pod was given back. `waited` is the time
-  // since the first attempt.
-  std::optional<Obstacle> giveBack(const MoveRules& rules, const ReleasedPod& released,
-                                   const GiveBack& reason, base::Duration waited,
-                                   std::optional<base::WallTime> no_release_before);
+  // Records the event NotReleased, unless the pod has recently had it for the same cause.
+  void reportRefusal(const kubeapi::Pod& pod, const planning::ReleaseRefusal& refusal);
+
+  enum class Undo : std::uint8_t { kKept, kWaiting, kDone };
+  // Gives the pod back if there is a reason. Call this for each released pod in each step.
+  Undo review(const MoveRules& rules, const ReleasedPod& released,
+              const std::optional<GiveBack>& reason,
+              std::optional<base::WallTime> no_release_before = {});
+  [[nodiscard]] bool isOverdue(const kubeapi::Pod& pod) const;
+  // Returns the status of the pods that were reviewed in this step.
+  [[nodiscard]] const std::vector<Plan::Released>& reviewed() const { return reviewed_; }
+  [[nodiscard]] base::WallTime lastRelease() const { return last_release_; }
+
   // Sets the deletion cost of surge pods, and removes the annotations that are no longer needed.
   void updateAnnotations(const MoveRules& rules, std::span<const ReleasedPod> released);
 
@@ -43,6 +49,8 @@ class PodReleaser {
   [[nodiscard]] const std::string* refusalOf(const kubeapi::Pod& pod) const;
 
  private:
+  using EvictionResult = rebalancing::EvictionResult;
+  using Obstacle = rebalancing::Obstacle;
   struct Refusal {
     std::string message;
     base::SteadyTime retry_at;
@@ -52,12 +60,21 @@ class PodReleaser {
   void reportFailure(const kubeapi::Pod& pod, const EvictionResult& result);
   std::optional<Obstacle> prepareUndo(const MoveRules& rules, const ReleasedPod& released,
                                       const GiveBack& reason, base::Duration waited);
+  // Returns what the undo waits for, or nullopt if the pod was given back.
+  std::optional<Obstacle> giveBack(const MoveRules& rules, const ReleasedPod& released,
+                                   const GiveBack& reason, base::Duration waited,
+                                   std::optional<base::WallTime> no_release_before);
 
   DrainContext& context_;
+  base::WallTime now_{};
+  base::WallTime last_release_{};
+  std::vector<Plan::Released> reviewed_;
   base::SteadyTime writes_until_{};
   // The keys are the UIDs of pods.
   std::map<Symbol, SentRelease> sent_;
   std::map<Symbol, Refusal> refused_;
+  std::map<Symbol, base::WallTime> undo_since_;
+  std::map<Symbol, std::pair<planning::ReleaseCause, base::WallTime>> reported_;
 };
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

@@ -7,7 +7,7 @@
 #include "conventions/opt_in.h"
 #include "kubeapi/node.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 
 // The chart lets the scheduler evict a pod of this name.
 inline constexpr std::string_view kSelfTestPod = "stowage-webhook-self-test";
@@ -23,4 +23,4 @@ inline bool isCoveredByWebhook(const kubeapi::Namespace& ns, bool all_namespaces
          !ns.meta.deletion_time && ns.meta.name.view() != kNamespaceWithoutWebhook;
 }
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

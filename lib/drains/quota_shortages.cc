@@ -1,22 +1,17 @@
-#include "rebalancing/quota_shortages.h"
+#include "drains/quota_shortages.h"
 
 #include <fmt/format.h>
 
 #include <unordered_map>
 #include <utility>
 
+#include "drains/durations.h"
 #include "kubeapi/owners.h"
 #include "rebalancing/job_rules.h"
 #include "snapshot/pod_moves.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 namespace {
-
-// A controller that is merely slow has created its pod by then.
-constexpr base::Duration kMinShortage = std::chrono::seconds(3);
-// These cover the termination of a pod, and the backoff with which the controller retries.
-constexpr base::Duration kShortageHoldsCordons = std::chrono::minutes(3);
-constexpr base::Duration kShortageHoldsDrains = std::chrono::minutes(1);
 
 struct OwnedPods {
   std::size_t active = 0;
@@ -28,7 +23,8 @@ bool failsToCreatePods(snapshot::ControllerKind kind, const kubeapi::WorkloadCon
   using enum snapshot::ControllerKind;
   if (controller.meta.deletion_time || controller.paused || kind == kDeployment) return false;
   // After a failure, a Job delays its next pod on purpose.
-  if (kind == kJob) return controller.job.failed == 0 && pods.active < podsWantedBy(controller.job);
+  if (kind == kJob)
+    return controller.job.failed == 0 && pods.active < rebalancing::podsWantedBy(controller.job);
   // These may be waiting for one pod to become ready before they create the next.
   if ((kind == kStatefulSet || kind == kStatefulGroup) && pods.ready < pods.active) return false;
   return std::cmp_less(pods.active, controller.replicas.value_or(0));
@@ -68,9 +64,9 @@ const QuotaShortages::Shortage* QuotaShortages::recentIn(const Symbol& ns, bool 
   for (const auto& [uid, shortage] : found->second) {
     const base::Duration age = now_ - shortage.since;
     if (age < kMinShortage || (for_drain && shortage.lacks_surge_pod)) continue;
-    if (age < (for_drain ? kShortageHoldsDrains : kShortageHoldsCordons)) return &shortage;
+    if (age < turnLimits(for_drain).quota_wait) return &shortage;
   }
   return nullptr;
 }
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

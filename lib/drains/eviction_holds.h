@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "rebalancing/eviction_attempts.h"
-#include "rebalancing/release_review.h"
+#include "drains/eviction_attempts.h"
+#include "drains/vocabulary.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 
 struct EvictionVerdict {
   // Only kHeld refuses the eviction.
@@ -53,4 +53,4 @@ std::optional<GiveBack> whyGiveUpHold(const MoveRules& rules, const ReleasedPod&
 // Returns the held pods for which no replacement is starting.
 std::vector<kubeapi::PodPtr> heldPodsToRelease(const MoveRules& rules);
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

@@ -1,4 +1,4 @@
-#include "rebalancing/eviction_holds.h"
+#include "drains/eviction_holds.h"
 
 #include <fmt/format.h>
 
@@ -9,20 +9,12 @@
 #include "base/text.h"
 #include "conventions/node_labels.h"
 #include "conventions/spot_notice.h"
+#include "drains/drain_signs.h"
+#include "drains/durations.h"
 #include "snapshot/pod_moves.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 namespace {
-
-// A hold ends if the leader releases no pod for this long, which is enough for a new one to take
-// over.
-constexpr base::Duration kMaxWaitForRelease = std::chrono::seconds(30);
-// If a ReplicaSet has created no pod by then, a quota or an admission webhook refuses the pod.
-constexpr base::Duration kMaxWaitForCreation = std::chrono::seconds(10);
-// An unready pod that is older than the default progress deadline is stuck rather than starting.
-constexpr base::Duration kMaxStartingAge = std::chrono::minutes(10);
-// This covers the delay before the drain of a spot node, and the evictor's last retry.
-constexpr base::Duration kSpotMargin = std::chrono::seconds(20);
 
 bool isServing(const kubeapi::Pod& pod, const kubeapi::Node* node) {
   return node != nullptr && conventions::isReady(*node) && snapshot::isActive(pod) &&
@@ -164,7 +156,7 @@ bool needsRelease(const MoveRules& rules, const kubeapi::PodPtr& pod) {
 // A pod that is still held when its spot node disappears would lose its graceful stop.
 base::WallTime holdDeadline(const MoveRules& rules, const kubeapi::Pod& pod, base::WallTime since) {
   const base::WallTime deadline =
-      since + rules.config().start_first.hold_timeout.value_or(std::chrono::seconds(90));
+      since + rules.config().start_first.hold_timeout.value_or(kDefaultHoldTimeout);
   const kubeapi::NodePtr node = rules.node(pod.spec.node_name);
   const auto notice = conventions::spotNoticeOf(*node);
   if (!notice) return deadline;
@@ -253,4 +245,4 @@ std::vector<kubeapi::PodPtr> heldPodsToRelease(const MoveRules& rules) {
   return found;
 }
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

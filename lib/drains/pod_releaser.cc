@@ -1,22 +1,24 @@
-#include "rebalancing/pod_releaser.h"
+#include "drains/pod_releaser.h"
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "conventions/pod_marks.h"
+#include "drains/durations.h"
+#include "drains/eviction_holds.h"
+#include "drains/release_roles.h"
 #include "kubeapi/kept_annotations.h"
 #include "kubeapi/owners.h"
 #include "rebalancing/deletion_order.h"
-#include "rebalancing/eviction_holds.h"
 #include "snapshot/pod_moves.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 namespace {
 
-// After this time the snapshot is stale, and the next step continues with a new one.
-constexpr base::Duration kWritingTime = std::chrono::seconds(3);
-// An undo waits this long for a better moment. A pod whose readiness flaps cannot delay it more.
-constexpr base::Duration kMaxUndoDelay = std::chrono::minutes(2);
+using rebalancing::Error;
+using rebalancing::EvictionResult;
+using rebalancing::Obstacle;
 
 // Until the budget has seen the ReplicaSet delete the surge pod, it would let a drain evict the old
 // pod, too. So a running drain gets its chance first.
@@ -60,9 +62,24 @@ void PodReleaser::beginStep(const MoveRules& rules) {
   std::erase_if(sent_, [&](const auto& entry) {
     const kubeapi::PodPtr pod = rules.current(*entry.second.pod);
     return pod == nullptr || snapshot::releaseOf(*pod) ||
-           (now - entry.second.at >= kEvictionLifetime && context_.in_flight.confirm(*pod).ok());
+           (now - entry.second.at >= rebalancing::kEvictionLifetime &&
+            context_.in_flight.confirm(*pod).ok());
   });
   std::erase_if(refused_, [&](const auto& entry) { return now >= entry.second.retry_at; });
+  now_ = rules.snapshot().taken;
+  reviewed_.clear();
+  std::erase_if(reported_,
+                [&](const auto& entry) { return now_ >= entry.second.second + kEventRefresh; });
+  auto earlier = std::exchange(undo_since_, {});
+  for (const auto& [key, pod] : rules.workloads().released())
+    undo_since_.insert(earlier.extract(pod->meta.uid));
+}
+
+void PodReleaser::reportRefusal(const kubeapi::Pod& pod, const planning::ReleaseRefusal& refusal) {
+  const auto last = reported_.find(pod.meta.uid);
+  if (last != reported_.end() && last->second.first == refusal.cause) return;
+  reported_[pod.meta.uid] = {refusal.cause, now_};
+  context_.reporter.notReleased(pod, planning::causeName(refusal.cause), refusal.why);
 }
 
 const std::string* PodReleaser::refusalOf(const kubeapi::Pod& pod) const {
@@ -86,7 +103,7 @@ void PodReleaser::reportFailure(const kubeapi::Pod& pod, const EvictionResult& r
   using enum EvictionResult::Outcome;
   if (result.outcome == kDone || result.outcome == kTryLater) return;
   context_.reporter.error(result.outcome == kUnknown ? Error::kApi : Error::kPermission,
-                          podMessage(pod, result.message));
+                          rebalancing::podMessage(pod, result.message));
 }
 
 bool PodReleaser::release(const MoveRules& rules, const kubeapi::PodPtr& pod,
@@ -110,6 +127,7 @@ bool PodReleaser::release(const MoveRules& rules, const kubeapi::PodPtr& pod,
       patch(*pod, releasePatchOf(rules, *pod, kForDrain, signs.lastEviction(node)));
   reportFailure(*pod, result);
   if (result.outcome != kDone && result.outcome != kUnknown) return false;
+  last_release_ = now_;
   sent_[pod->meta.uid] = {pod, context_.clock.now()};
   if (result.outcome == kDone) {
     context_.reporter.released(
@@ -130,7 +148,7 @@ std::optional<Obstacle> PodReleaser::prepareUndo(const MoveRules& rules,
   if (released.surge == nullptr) return std::nullopt;
 
   const kubeapi::Pod& surge = *released.surge;
-  bool has_lowest_cost = !needsDeletionCost(surge);
+  bool has_lowest_cost = !rebalancing::needsDeletionCost(surge);
   if (!has_lowest_cost) {
     // The admission policy of an earlier chart refuses this patch, which is not an error.
     const EvictionResult result = patch(surge, snapshot::deletionCostPatch(surge, true));
@@ -141,9 +159,9 @@ std::optional<Obstacle> PodReleaser::prepareUndo(const MoveRules& rules,
   // A rollout or a scale-down to 0 deletes all these pods anyway.
   if (rules.workloads().isSuperseded(released.workload)) return std::nullopt;
   for (const kubeapi::PodPtr& other :
-       podsDeletedInstead(surge, has_lowest_cost, released.pod, released.release,
-                          rules.workloads().podsOf(released.workload.key))) {
-    if (can_wait || mustNotBeDeleted(*other, rules.snapshot().taken))
+       rebalancing::podsDeletedInstead(surge, has_lowest_cost, released.pod, released.release,
+                                       rules.workloads().podsOf(released.workload.key))) {
+    if (can_wait || rebalancing::mustNotBeDeleted(*other, rules.snapshot().taken))
       return Obstacle{"its ReplicaSet would delete pod " + other->meta.name.str() +
                       " instead of the new pod"};
   }
@@ -168,6 +186,30 @@ std::optional<Obstacle> PodReleaser::giveBack(const MoveRules& rules, const Rele
     return Obstacle{.why = result.message, .is_temporary = refusalOf(pod) == nullptr};
   context_.reporter.givenBack(pod, released.release.purpose, reason.why);
   return std::nullopt;
+}
+
+PodReleaser::Undo PodReleaser::review(const MoveRules& rules, const ReleasedPod& released,
+                                      const std::optional<GiveBack>& reason,
+                                      std::optional<base::WallTime> no_release_before) {
+  Plan::Released& status = reviewed_.emplace_back(statusOf(rules, released));
+  const Symbol& uid = released.pod->meta.uid;
+  if (!reason) {
+    undo_since_.erase(uid);
+    return Undo::kKept;
+  }
+  const base::Duration waited = now_ - undo_since_.try_emplace(uid, now_).first->second;
+  const auto obstacle = giveBack(rules, released, *reason, waited, no_release_before);
+  if (obstacle && !obstacle->is_temporary) {
+    status.message = "it cannot be given back: " + obstacle->why;
+    return Undo::kKept;
+  }
+  status.message = "to be given back: " + reason->why;
+  return obstacle ? Undo::kWaiting : Undo::kDone;
+}
+
+bool PodReleaser::isOverdue(const kubeapi::Pod& pod) const {
+  const auto since = undo_since_.find(pod.meta.uid);
+  return since != undo_since_.end() && since->second + rebalancing::kGiveBackGracePeriod < now_;
 }
 
 // None of these patches is essential, so their failures are not reported.
@@ -200,4 +242,4 @@ void PodReleaser::updateAnnotations(const MoveRules& rules, std::span<const Rele
   }
 }
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

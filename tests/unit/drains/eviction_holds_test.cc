@@ -1,5 +1,5 @@
 // The rules of the eviction webhook, together with the leader that releases the held pods.
-#include "rebalancing/eviction_holds.h"
+#include "drains/eviction_holds.h"
 
 #include <gmock/gmock.h>
 
@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 using ::testing::HasSubstr;
-using Verdict = rebalancing::EvictionVerdict::Result;
+using Verdict = drains::EvictionVerdict::Result;
 
 class Holds : public StartFirst {
  protected:
@@ -49,7 +49,7 @@ class Holds : public StartFirst {
   }
   [[nodiscard]] bool anyAnnotated() const {
     return std::ranges::any_of(cluster.pods, [](const auto& each) {
-      return rebalancing::hasEvictionAnnotation(*each.second.object);
+      return drains::hasEvictionAnnotation(*each.second.object);
     });
   }
 };
@@ -379,7 +379,7 @@ TEST_F(Holds, AnnotationsThatWereCopiedOrPostdatedCountForNothing) {
   for (const std::string& text :
        {note("other", 0s), note(pod.object->meta.uid.str(), 24h), std::string("{")}) {
     cluster.edit(pod, [&](kubeapi::Pod& object) {
-      object.meta.annotations.set(rebalancing::kEvictionAnnotation, text);
+      object.meta.annotations.set(drains::kEvictionAnnotation, text);
     });
     run(10s);
     EXPECT_EQ(released(), 0) << text;

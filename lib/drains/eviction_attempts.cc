@@ -1,17 +1,15 @@
-#include "rebalancing/eviction_attempts.h"
+#include "drains/eviction_attempts.h"
 
 #include <algorithm>
 
 #include "base/parse_number.h"
 #include "base/text.h"
+#include "drains/durations.h"
 #include "kubeapi/json_out.h"
 #include "kubeapi/json_scan.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 namespace {
-
-// The clock of the other replica may be ahead by this much.
-constexpr base::Duration kMaxReplicaSkew = std::chrono::minutes(1);
 
 const base::Symbol* evictionAnnotationOf(const kubeapi::Pod& pod) {
   static const base::Symbol key(kEvictionAnnotation);
@@ -92,4 +90,4 @@ std::string attemptsPatch(const kubeapi::Pod& pod,
   return body;
 }
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

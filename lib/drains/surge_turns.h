@@ -4,9 +4,9 @@
 
 #include <optional>
 
-#include "rebalancing/release_review.h"
+#include "drains/vocabulary.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 
 // How long a surge pod may take to become ready. Both times are zero if there is no surge pod, or
 // if it has crashed.
@@ -36,4 +36,4 @@ std::optional<GiveBack> whyTurnEnds(const Turn& turn, const config::StartFirstCo
 base::Duration pauseAfter(const Turn& turn, GiveBack::Cause cause,
                           const config::StartFirstConfig& settings);
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

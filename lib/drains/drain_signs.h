@@ -10,7 +10,7 @@
 #include "kubeapi/node.h"
 #include "kubeapi/pod.h"
 
-namespace stowage::rebalancing {
+namespace stowage::drains {
 
 bool isCordonedOrDraining(const kubeapi::Node& node);
 // Returns when the eviction API accepted the eviction of the pod, if it has.
@@ -70,4 +70,4 @@ class DrainSigns {
   std::optional<base::WallTime> webhook_since_;
 };
 
-}  // namespace stowage::rebalancing
+}  // namespace stowage::drains

@@ -1,0 +1,1 @@
+stowage_library(stowage_drains DEPS stowage_rebalancing)

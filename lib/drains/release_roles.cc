@@ -1,0 +1,94 @@
+#include "drains/release_roles.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "drains/eviction_holds.h"
+#include "snapshot/pod_moves.h"
+
+namespace stowage::drains {
+namespace {
+
+std::optional<GiveBack> whyDrainIsOver(const MoveRules& rules, const ReleasedPod& released) {
+  const kubeapi::NodePtr node = rules.node(released.pod->spec.node_name);
+  if (node == nullptr || !isCordonedOrDraining(*node))
+    return GiveBack{"its node is no longer cordoned"};
+  const Workloads& workloads = rules.workloads();
+  const std::size_t wanted = workloads.desiredReplicas(released.workload).value_or(0);
+  if (wanted == 0) return GiveBack{"its Deployment is scaled to zero"};
+  // A hold keeps its surge pod during a rollout, whose own pod may not be ready by the deadline.
+  const auto set = replicaSetOfPod(rules, *released.pod);
+  if (isHeld(*released.pod, rules.snapshot().taken) && set != nullptr && set->replicas > 0)
+    return std::nullopt;
+  if (workloads.isSuperseded(released.workload)) return GiveBack{"its Deployment has a rollout"};
+  if (const auto attempts = recordedAttempts(*released.pod);
+      attempts && attempts->holds > 0 && released.release.since < attempts->last + kMaxRetryGap)
+    return GiveBack{"nothing has tried to evict it for a minute"};
+  const auto budgets = rules.disruption().evictions().budgetsOf(released.owned);
+  if (budgets.empty()) return GiveBack{"no PodDisruptionBudget blocks its eviction"};
+  if (std::cmp_greater(budgets.front()->desired_healthy, wanted))
+    return GiveBack{"its PodDisruptionBudget wants more pods than its Deployment"};
+  return std::nullopt;
+}
+
+std::string whatItWaitsFor(const MoveRules& rules, const ReleasedPod& released) {
+  static const Symbol scheduled("PodScheduled");
+  const base::Duration min_ready = rules.workloads().minReady(released.workload);
+  for (const kubeapi::PodPtr& pod : rules.workloads().podsOf(released.workload.key)) {
+    if (rules.workloads().isAvailable(*pod, min_ready)) continue;
+    const std::string it = "pod " + pod->meta.name.str();
+    if (snapshot::countsAsReady(*pod)) return it + " is ready; waiting for its minReadySeconds";
+    if (!pod->spec.node_name.empty()) return it + " is not ready yet";
+    const kubeapi::Condition* condition = kubeapi::findCondition(pod->status.conditions, scheduled);
+    return it + " has no node" + (condition == nullptr ? " yet" : ": " + condition->message);
+  }
+  if (released.is_replaced) return "the new pod is available; waiting for the eviction";
+  return "its ReplicaSet has created no new pod; if that lasts, a quota or a webhook refuses it";
+}
+
+}  // namespace
+
+Role classify(const MoveRules& rules, const DrainSigns& signs, const ReleasedPod& released) {
+  if (!released.isForDrain()) return Role::kMoving;
+  const base::WallTime now = rules.snapshot().taken;
+  if (isHeld(*released.pod, now) &&
+      now - released.release.since < rules.config().start_first.drain_timeout)
+    return Role::kHeld;
+  // One surge pod lets a drain evict any pod of the Deployment, not only the released one.
+  const auto any_pod = [&](const auto& matches) {
+    return matches(released.pod) ||
+           std::ranges::any_of(rules.workloads().podsOf(released.workload.key), matches);
+  };
+  if (signs.knowsAllDrains() &&
+      !any_pod([&](const auto& pod) { return !signs.hasNoEvictor(*pod); }))
+    return Role::kNone;
+  return any_pod([&](const auto& pod) { return signs.isDraining(pod->spec.node_name); })
+             ? Role::kDraining
+             : Role::kCordoned;
+}
+
+std::optional<GiveBack> whyReleaseEnds(const MoveRules& rules, const ReleasedPod& released) {
+  if (auto reason = whyGiveBack(rules, released)) return reason;
+  return released.isForDrain() ? whyDrainIsOver(rules, released) : std::nullopt;
+}
+
+std::string spreadWarningFor(const kubeapi::Pod& pod) {
+  const auto counts_old_pod = [&](const kubeapi::TopologySpreadConstraint& rule) {
+    return rule.do_not_schedule && kubeapi::matches(rule.label_selector, pod.meta.labels) &&
+           std::ranges::count(rule.match_label_keys, Symbol(snapshot::kTemplateHash)) == 0;
+  };
+  if (std::ranges::none_of(pod.spec.spread, counts_old_pod)) return {};
+  return "; its topologySpreadConstraints count the old pod, which can block the new pod or leave "
+         "the replicas skewed, so add matchLabelKeys: [pod-template-hash]";
+}
+
+Plan::Released statusOf(const MoveRules& rules, const ReleasedPod& released) {
+  const auto back = whyReleaseEnds(rules, released);
+  std::string message = back ? "to be given back: " + back->why : whatItWaitsFor(rules, released);
+  if (!back && released.isForDrain()) message += spreadWarningFor(released.owned);
+  return {kubeapi::objectKey(released.pod->meta), released.pod->spec.node_name.str(),
+          snapshot::purposeName(released.release.purpose), released.release.since,
+          std::move(message)};
+}
+
+}  // namespace stowage::drains

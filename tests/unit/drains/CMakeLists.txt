@@ -1,0 +1,1 @@
+stowage_test(stowage_drains_test SECONDS 20 DEPS stowage_drains stowage_scheduling stowage_testing_rebalancing)
