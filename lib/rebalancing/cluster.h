@@ -65,6 +65,8 @@ class Cluster {
   // Reads the watches, which may be behind the API server. The result includes the controllers, the
   // features and Scheduler::avoidedNodes(). An error says what the scheduler waits for.
   virtual base::Result<snapshot::Snapshot> snapshot() = 0;
+  // Runs the job on another thread. Of this interface, it calls only the next two functions.
+  virtual void runInBackground(std::function<void()> job) = 0;
   // Asks metrics.k8s.io for the usage of all pods. Fails with kNotFound if that API is not served,
   // and with kForbidden if the scheduler may not read it.
   virtual base::Result<std::shared_ptr<const snapshot::UsageSample>> podUsage() = 0;

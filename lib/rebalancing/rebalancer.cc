@@ -163,6 +163,7 @@ void Rebalancer::configure(config::SchedulerConfig config) {
     if (drain.evictsMore() || drain.step().phase == Phase::kPending)
       drain.end(DrainEnding::kInterrupted, "the configuration has changed");
   }
+  discards_coming_plan_ = true;
   next_plan_ = {};
   announced_.clear();
   if (!hasStep(Phase::kRunning)) enterWithoutPlan();
@@ -171,7 +172,9 @@ void Rebalancer::configure(config::SchedulerConfig config) {
 std::string Rebalancer::stateText() const {
   if (state_ == State::kDisabled) return "no plan is made in this mode";
   if (!snapshot_error_.empty()) return "waiting to read the cluster's state: " + snapshot_error_;
-  if (state_ == State::kPlanning) return "making a plan";
+  // While a later plan is made, the last one is shown with its state.
+  if (state_ == State::kPlanning)
+    return next_plan_ == base::SteadyTime() ? "making a plan" : plan_.state;
   std::string text = wait_.why.text;
   if (state_ == State::kMoving) {
     const Phase shown = hasStep(Phase::kRunning) ? Phase::kRunning : Phase::kPending;
@@ -224,14 +227,32 @@ void Rebalancer::observe(const MoveRules& rules) {
   if (state_ != State::kDisabled) countEmptyNodes(rules);
 }
 
-void Rebalancer::replan(const MoveRules& rules, const std::stop_token& stop) {
-  const base::SteadyTime began = context_.clock.now();
+// A plan can take longer than a hold waits for its release, so a worker makes it from copies.
+void Rebalancer::startPlanning(const MoveRules& rules, const std::stop_token& stop) {
+  const auto job = std::make_shared<std::packaged_task<Plan()>>(
+      [&cluster = context_.cluster, snapshot = rules.snapshot(), config = config_,
+       history = context_.history, last = plan_, stop] {
+        return makePlanWithUsage(MoveRules(snapshot, config, history), cluster, last, stop);
+      });
   drains_.clear();
-  Plan last = std::exchange(plan_, makePlanWithUsage(rules, context_.cluster, plan_, stop));
+  state_ = State::kPlanning;
+  discards_coming_plan_ = false;
+  planning_since_ = context_.clock.now();
+  coming_plan_ = job->get_future();
+  context_.cluster.runInBackground([job] { (*job)(); });
+}
+
+bool Rebalancer::isPlanning() const {
+  return coming_plan_.valid() &&
+         coming_plan_.wait_for(base::Duration()) != std::future_status::ready;
+}
+
+void Rebalancer::adoptPlan(const MoveRules& rules, const std::stop_token& stop) {
+  Plan last = std::exchange(plan_, coming_plan_.get());
   if (isEnabled() && !stop.stop_requested()) logDroppedSteps(last, plan_, was_stopped_);
   plan_.earlier = stepsCarriedOut(std::move(last));
   const base::SteadyTime now = context_.clock.now();
-  next_plan_ = now + std::max(settings().interval, kRestPerPlan * (now - began));
+  next_plan_ = now + std::max(settings().interval, kRestPerPlan * (now - planning_since_));
   if (!leads_since_) leads_since_ = now;
   no_permission_.clear();
   was_stopped_ = false;
@@ -242,7 +263,9 @@ void Rebalancer::replan(const MoveRules& rules, const std::stop_token& stop) {
     drains_.emplace_back(plan_, step, context_);
     if (isEnabled()) continue;
     announced_.insert(step.node);
-    if (!announced.contains(step.node)) context_.reporter.wouldEmpty(*rules.node(step.node), step);
+    const kubeapi::NodePtr node = rules.node(step.node);
+    if (node != nullptr && !announced.contains(step.node))
+      context_.reporter.wouldEmpty(*node, step);
   }
 }
 
@@ -271,6 +294,7 @@ void Rebalancer::executePlan(const MoveRules& rules) {
 bool Rebalancer::needsSnapshot() const {
   if (!context_.history.open.empty() || (isEnabled() && !context_.store.refusal().empty()))
     return true;
+  if (state_ == State::kPlanning) return !isPlanning();
   if (state_ != State::kWaiting) return state_ != State::kDisabled;
   if (!context_.history.recent.empty()) return true;
   return context_.clock.now() >= wait_.until || !context_.history.emptied.empty();
@@ -278,12 +302,17 @@ bool Rebalancer::needsSnapshot() const {
 
 void Rebalancer::rebalance(const MoveRules& rules, const std::stop_token& stop) {
   if (state_ == State::kPlanning || (state_ == State::kWaiting && wantsPlan())) {
-    replan(rules, stop);
+    if (!coming_plan_.valid() || (discards_coming_plan_ && !isPlanning()))
+      startPlanning(rules, stop);
+    if (!discards_coming_plan_ && !isPlanning()) {
+      adoptPlan(rules, stop);
+      chooseState(rules);
+    }
   } else if (state_ != State::kDisabled) {
     chooseState(rules);
     if (state_ == State::kMoving) executePlan(rules);
+    chooseState(rules);
   }
-  chooseState(rules);
   // Moves also end in other modes. After an error, the next step reads the history and writes it.
   static_cast<void>(context_.store.save());
 }
@@ -322,6 +351,7 @@ void Rebalancer::recover(const std::string& error) {
   context_.reporter.error(Error::kException, text);
   for (NodeDrain& drain : drains_) drain.abandon(text);
   drains_.clear();
+  discards_coming_plan_ = true;
   context_.moving.clear();
   for (InFlightMove& move : context_.history.open) move.has_drain = false;
   if (settings().mode == RebalancingMode::kDisabled) return enterWithoutPlan();
@@ -344,10 +374,11 @@ base::Duration Rebalancer::step(const std::stop_token& stop) {
   context_.reporter.missingPermissions(isEnabled() ? context_.in_flight.missingPermissions() : "");
   plan_.missing = missingPods(context_.history);
   surges_->describe(plan_);
-  const bool pauses = state_ == State::kWaiting || state_ == State::kMoving;
+  const bool pauses =
+      state_ == State::kPlanning ? next_plan_ != base::SteadyTime() : state_ != State::kDisabled;
   context_.reporter.show(plan_, pauses ? wait_.why.pause : Pause::kNone, empty_nodes_.size(),
                          context_.history.open.size());
-  if (has_thrown) return kAfterException;
+  if (has_thrown) return reconcilesSurges() ? kSurgeInterval : kAfterException;
   if (!snapshot_error_.empty() || context_.reservations.hasQueuedCalls()) return kRetryInterval;
   const base::Duration longest = reconcilesSurges() ? kSurgeInterval : idleTime();
   if (state_ == State::kDisabled) return longest;

@@ -13,6 +13,7 @@
 #pragma once
 
 #include <cstdint>
+#include <future>
 #include <list>
 #include <optional>
 #include <stop_token>
@@ -80,7 +81,9 @@ class Rebalancer {
   void rebalance(const MoveRules& rules, const std::stop_token& stop);
   void observe(const MoveRules& rules);
   void countEmptyNodes(const MoveRules& rules);
-  void replan(const MoveRules& rules, const std::stop_token& stop);
+  void startPlanning(const MoveRules& rules, const std::stop_token& stop);
+  [[nodiscard]] bool isPlanning() const;
+  void adoptPlan(const MoveRules& rules, const std::stop_token& stop);
   void executePlan(const MoveRules& rules);
   void recover(const std::string& error);
 
@@ -93,7 +96,10 @@ class Rebalancer {
   std::string snapshot_error_;  // why the last step could not look at the cluster; empty: it could
 
   Plan plan_;
-  std::list<NodeDrain> drains_;  // for the steps that have not ended, in their order
+  std::future<Plan> coming_plan_;
+  base::SteadyTime planning_since_{};
+  bool discards_coming_plan_ = false;  // It was started with another configuration.
+  std::list<NodeDrain> drains_;        // for the steps that have not ended, in their order
   base::SteadyTime next_plan_{};
   std::string no_permission_;  // why a drain of this plan could evict no pod
   // A failure in the cluster has paused this plan, so it may be outdated.

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <stop_token>
+#include <thread>
 #include <utility>
 
 #include "cmd/scheduler/rebalance/controller_watches.h"
@@ -35,6 +36,9 @@ class LiveCluster final : public rebalancing::Cluster {
         controllers_(access.api, access.clock, access.seed) {}
 
   base::Result<snapshot::Snapshot> snapshot() override;
+  void runInBackground(std::function<void()> job) override {
+    worker_ = std::jthread(std::move(job));
+  }
   base::Result<std::shared_ptr<const snapshot::UsageSample>> podUsage() override;
   base::Result<std::string> autoscalerStatus() override;
   base::Result<std::string> versionOf(const rebalancing::ObjectName& object) override;
@@ -55,6 +59,7 @@ class LiveCluster final : public rebalancing::Cluster {
   const ClusterAccess& access_;
   const std::stop_token stop_;
   ControllerWatches controllers_;
+  std::jthread worker_;
 };
 
 }  // namespace stowage::scheduler_cmd

@@ -165,6 +165,7 @@ class ModelCluster final : private rebalancing::Cluster {
 
   // model_port.cc
   base::Result<snapshot::Snapshot> snapshot() override;
+  void runInBackground(std::function<void()> job) override { job(); }
   base::Result<std::shared_ptr<const snapshot::UsageSample>> podUsage() override { return usage; }
   base::Result<std::string> autoscalerStatus() override { return autoscaler_status; }
   drains::DrainSummary drainSummary();
