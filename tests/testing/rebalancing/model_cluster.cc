@@ -49,13 +49,16 @@ void ModelCluster::killLeader() {
       static_cast<Cluster&>(*this), clock, events, metrics,
       drains::drainController([this] { return drainSummary(); }));
   rebalancer_->configure(config);
+  webhook = std::make_unique<ModelWebhook>(*this);
   observer->leaderChanged();
 }
 
 // ---- objects ----
 
 void ModelCluster::setNode(const kubeapi::NodePtr& node) {
-  scheduler_->handle(scheduling::NodeChange{std::exchange(nodes[node->meta.name], node), node});
+  const auto next = std::make_shared<kubeapi::Node>(*node);
+  next->meta.resource_version = nextVersion();
+  scheduler_->handle(scheduling::NodeChange{std::exchange(nodes[next->meta.name], next), next});
 }
 
 void ModelCluster::removeNode(const Symbol& name) {
@@ -64,6 +67,10 @@ void ModelCluster::removeNode(const Symbol& name) {
     if (pod.node() == name) erasePod(pod);
   }
   unreachable_.erase(name);
+  if (nodes.contains(name)) removeNodeObject(name);
+}
+
+void ModelCluster::removeNodeObject(const Symbol& name) {
   scheduler_->handle(scheduling::NodeChange{nodes.extract(name).mapped(), nullptr});
 }
 
@@ -194,6 +201,8 @@ void ModelCluster::erasePod(ModelPod& pod) {
 void ModelCluster::bind(ModelPod& pod, const Symbol& node) {
   observer->binding(pod, node);
   pod.starts_at = clock.wallNow() + pod.workload->startup;
+  if (pod.workload->second_pod != ModelWorkload::SecondPod::kRuns)
+    pod.tries_lock_at = clock.wallNow();
   edit(pod, [&](kubeapi::Pod& object) { object.spec.node_name = node; });
 }
 
@@ -252,6 +261,24 @@ void ModelCluster::runKubeScheduler(ModelPod& pod) {
   best.empty() ? setUnschedulable(pod) : bind(pod, best);
 }
 
+// The kubelet restarts a container after 10 seconds, and doubles that time up to five minutes.
+void ModelCluster::tryLock(ModelPod& pod) {
+  if (pod.crashes > 0)
+    edit(pod, [&](kubeapi::Pod& object) { object.status.restarts = pod.crashes; });
+  const auto has_lock = [&](const ModelPod* other) {
+    return !other->node().empty() && !other->tries_lock_at &&
+           !switched_off.contains(other->node()) &&
+           (!other->terminates() || other->object->meta.deletion_time > clock.wallNow());
+  };
+  if (std::ranges::none_of(pod.workload->members, has_lock)) {
+    pod.tries_lock_at.reset();
+    pod.starts_at = clock.wallNow() + pod.workload->startup;
+  } else if (pod.workload->second_pod == ModelWorkload::SecondPod::kCrashes) {
+    pod.tries_lock_at =
+        clock.wallNow() + std::chrono::seconds(std::min(300, 10 << std::min(pod.crashes++, 5)));
+  }
+}
+
 void ModelCluster::runKubelet(ModelPod& pod) {
   const base::WallTime now = clock.wallNow();
   const ModelWorkload& workload = *pod.workload;
@@ -259,17 +286,21 @@ void ModelCluster::runKubelet(ModelPod& pod) {
     if (now - lost->second < std::chrono::minutes(5) || workload.is("DaemonSet")) return;
     pod.disrupted = true;
     terminate(pod);
+  } else if (switched_off.contains(pod.node())) {
+    return;
   } else if (const auto& deletion = pod.object->meta.deletion_time) {
-    if (pod.node().empty() || now >= *deletion) erasePod(pod);
+    if (pod.node().empty() || pod.tries_lock_at || now >= *deletion) erasePod(pod);
   } else if (pod.node().empty()) {
     if (pod.object->spec.scheduler_name.view() == "default-scheduler") runKubeScheduler(pod);
   } else if (pod.move_requested && now - *pod.move_requested < std::chrono::minutes(1)) {
     if (operator_runs && !workload.paused && disruptionsAllowed(workload) > 0)
       carryOutEviction(pod);
+  } else if (pod.tries_lock_at) {
+    if (now >= *pod.tries_lock_at) tryLock(pod);
   } else if (pod.starts_at) {
     if (now < *pod.starts_at || registry_down) return;
     pod.starts_at.reset();
-    setReady(pod, !workload.never_ready);
+    setReady(pod, !workload.never_ready && pod.revision != workload.broken_revision);
     if (workload.crashes_after) pod.crashes_at = now + *workload.crashes_after;
   } else if (!pod.crashes_at) {
     changing_.erase(pod.object->meta.name);
@@ -280,8 +311,10 @@ void ModelCluster::runKubelet(ModelPod& pod) {
 }
 
 void ModelCluster::runKubelets() {
-  for (const Symbol& name : std::vector(changing_.begin(), changing_.end()))
-    runKubelet(pods.at(name));
+  std::vector names(changing_.begin(), changing_.end());
+  for (std::size_t i = names.size(); luck && i > 1; --i)
+    std::swap(names[i - 1], names[luck->below(i)]);
+  for (const Symbol& name : names) runKubelet(pods.at(name));
 }
 
 void ModelCluster::answerScheduler() {
@@ -311,6 +344,7 @@ void ModelCluster::answerScheduler() {
 }
 
 void ModelCluster::settle() {
+  if (webhook_works) webhook->flush();
   runLateCalls();
   runKubelets();
   if (controllers_run) runControllers();

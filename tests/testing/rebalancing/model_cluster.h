@@ -1,7 +1,7 @@
 // ModelCluster: the real Scheduler and Rebalancer on a virtual clock, with models of all else:
 // kubelets, the operator and kube-scheduler (model_cluster.cc), the controllers
 // (model_controllers.cc), and the API server as the rebalancer sees it (model_port.cc). Only the
-// rebalancer's watches can be behind. Not thread safe.
+// watches of the rebalancer and of the webhook can be behind. Not thread safe.
 #pragma once
 
 #include <deque>
@@ -13,11 +13,13 @@
 #include <string>
 #include <vector>
 
+#include "base/rng.h"
 #include "drains/drain_signs.h"
 #include "drains/eviction_holds.h"
 #include "rebalancing/cluster.h"
 #include "rebalancing/rebalancer.h"
 #include "scheduling/scheduler.h"
+#include "testing/rebalancing/model_webhook.h"
 #include "testing/rebalancing/model_workload.h"
 #include "testing/scheduling/fake_ports.h"
 #include "testing/scheduling/recording_metric_sink.h"
@@ -55,7 +57,8 @@ class ModelCluster final : private rebalancing::Cluster {
 
   void configure(const std::string& settings);
   void setNode(const kubeapi::NodePtr& node);
-  void removeNode(const Symbol& name);  // with its pods
+  void removeNode(const Symbol& name);        // with its pods
+  void removeNodeObject(const Symbol& name);  // Its pods stay until removeNode().
   // The pods of an unreachable node are not ready. They are deleted after five minutes, and end
   // only when the node is back.
   void setReachable(const Symbol& name, bool reachable);
@@ -73,6 +76,8 @@ class ModelCluster final : private rebalancing::Cluster {
   // `selected` stands for
   // --pod-selector.
   void drain(const Symbol& node, const ModelWorkload* selected = nullptr);
+  // One request of a drain. Returns whether the pod was evicted.
+  bool requestEviction(ModelPod& pod);
   // Asks the eviction webhook, and records the attempt. It does not evict the pod.
   drains::EvictionVerdict askWebhook(ModelPod& pod);
   void killLeader();
@@ -128,7 +133,19 @@ class ModelCluster final : private rebalancing::Cluster {
   std::size_t evictions = 0;  // and requests to the operator
 
   bool webhook_works = false;
+  std::unique_ptr<ModelWebhook> webhook;  // It restarts with the leader.
+  // The calls of the webhook and the patches of pods are numbered from 1, and one of each can fail.
+  int webhook_calls = 0;
+  int lost_call = 0;
+  int patches = 0;
+  int failed_patch = 0;
+  bool may_annotate = true;
+  bool admission_down = false;    // No pod of namespace `default` can be created or patched.
+  std::set<Symbol> switched_off;  // The pods of these machines keep their last status.
+  std::optional<base::Rng> luck;  // If set, kube-scheduler takes pending pods in a random order.
   bool rebalancer_hangs = false;
+  bool plans_slowly = false;  // A plan is then made only when the test calls `slow_plan`.
+  std::function<void()> slow_plan;
   bool operator_runs = true;
   bool controllers_run = true;
   bool policy_routes = true;
@@ -156,6 +173,7 @@ class ModelCluster final : private rebalancing::Cluster {
   std::set<snapshot::ControllerKind> refused_kinds;  // the scheduler may read only the others
 
  private:
+  friend class ModelWebhook;
   struct LeaderDied {};
   struct LateEviction {
     kubeapi::PodPtr pod;
@@ -165,7 +183,10 @@ class ModelCluster final : private rebalancing::Cluster {
 
   // model_port.cc
   base::Result<snapshot::Snapshot> snapshot() override;
-  void runInBackground(std::function<void()> job) override { job(); }
+  void runInBackground(std::function<void()> job) override {
+    if (!plans_slowly) return job();
+    slow_plan = std::move(job);
+  }
   base::Result<std::shared_ptr<const snapshot::UsageSample>> podUsage() override { return usage; }
   base::Result<std::string> autoscalerStatus() override { return autoscaler_status; }
   drains::DrainSummary drainSummary();
@@ -178,6 +199,10 @@ class ModelCluster final : private rebalancing::Cluster {
                                           const std::string& message) override;
   base::Result<rebalancing::StoredHistory> loadHistory() override;
   base::Result<std::string> saveHistory(const rebalancing::StoredHistory& history) override;
+  void addObjectsOf(ModelWorkload& workload, snapshot::Snapshot& all);
+  bool failsPatchOf(const ModelPod& pod) {
+    return ++patches == failed_patch || lacksAdmission(*pod.workload);
+  }
   void mayDie() const;
   [[nodiscard]] bool mayRead(snapshot::ControllerKind kind) const;
   [[nodiscard]] ModelPod* find(const kubeapi::Pod& pod);
@@ -191,7 +216,10 @@ class ModelCluster final : private rebalancing::Cluster {
   void runControllers();
   void runAutoscaler(ModelWorkload& workload);
   [[nodiscard]] bool admitsPodOf(const ModelWorkload& workload) const {
-    return !workload.over_quota && pods.size() < pod_quota;
+    return !workload.over_quota && pods.size() < pod_quota && !lacksAdmission(workload);
+  }
+  [[nodiscard]] bool lacksAdmission(const ModelWorkload& workload) const {
+    return admission_down && workload.pod.meta.ns.view() == "default";
   }
   void keepReplicas(ModelWorkload& workload, std::optional<int> revision, std::size_t wanted);
   void runReplicaSets(ModelWorkload& workload);
@@ -209,6 +237,7 @@ class ModelCluster final : private rebalancing::Cluster {
   void setReadySince(ModelPod& pod, bool ready, base::WallTime since);
   void erasePod(ModelPod& pod);
   void bind(ModelPod& pod, const Symbol& node);
+  void tryLock(ModelPod& pod);
   void runKubelet(ModelPod& pod);
   void runKubelets();
   void setUnschedulable(ModelPod& pod);

@@ -80,7 +80,8 @@ template <typename Controller>
 auto statusOf(Controller& each) {
   return std::tie(each.observed_generation, each.ready_replicas, each.available_replicas,
                   each.updated_replicas, each.current_revision, each.update_revision,
-                  each.job.succeeded, each.job.failed, each.job.terminating, each.job.inactive);
+                  each.job.succeeded, each.job.failed, each.job.terminating, each.job.inactive,
+                  each.admission_is_down);
 }
 
 // As the decoder leaves it.
@@ -309,6 +310,7 @@ void ModelCluster::publishControllers(ModelWorkload& workload) {
     part.ready_replicas = inStatus(countPods(workload, [revision = revision](const ModelPod& pod) {
       return pod.ready && pod.revision == revision;
     }));
+    part.admission_is_down = lacksAdmission(workload);
     publish(set.object, std::move(part));
   }
 }

@@ -83,41 +83,43 @@ int ModelCluster::disruptionsAllowed(const ModelWorkload& workload) const {
   return *workload.max_unavailable + static_cast<int>(ready) - static_cast<int>(workload.replicas);
 }
 
+void ModelCluster::addObjectsOf(ModelWorkload& workload, snapshot::Snapshot& all) {
+  const auto* resource = snapshot::controllerResourceOf(workload.owner());
+  if (resource != nullptr && controllerOf(workload) != nullptr) {
+    if (!workload.unreadable) all.controllers.of(resource->id).objects.put(workload.controller);
+    for (const auto& [revision, set] : workload.replica_sets)
+      all.controllers.of(ControllerKind::kReplicaSet).objects.put(set.object);
+  }
+  if (workload.autoscaler && may_read_autoscalers) all.autoscalers.put(autoscalerOf(workload));
+  if (workload.selected_by_hash) {
+    all.objects.put(std::make_shared<const kubeapi::Service>(kubeapi::Service{
+        workload.pod.meta,
+        kubeapi::Labels({{"app", workload.pod.meta.name}, {"pod-template-hash", "r0"}})}));
+  }
+  if (!workload.max_unavailable && !workload.min_available) return;
+  auto budget = std::make_shared<kubeapi::PodDisruptionBudget>();
+  budget->meta = workload.pod.meta;
+  budget->selector.emplace().requirements.push_back(
+      {"app", kubeapi::SelectorOperator::kIn, {workload.pod.meta.name}});
+  budget->disruptions_allowed = disruptionsAllowed(workload);
+  budget->current_healthy =
+      static_cast<int>(std::ranges::count_if(workload.members, &ModelPod::ready));
+  budget->desired_healthy = budget->current_healthy - budget->disruptions_allowed;
+  budget->expected_pods =
+      static_cast<int>(workload.min_available ? workload.members.size() : workload.replicas);
+  // The scheduler does not watch finished pods, so they show only in this count.
+  if (workload.min_available) budget->expected_pods += workload.finished_pods;
+  budget->min_available = workload.min_available;
+  budget->forbids_disruptions = !workload.min_available && workload.max_unavailable == 0;
+  all.objects.put<kubeapi::PodDisruptionBudget>(std::move(budget));
+}
+
 snapshot::Snapshot ModelCluster::objects() {
   snapshot::Snapshot all;
   for (const auto& [name, object] : namespaces) all.objects.put(object);
   for (const auto& [name, node] : nodes) all.objects.put(node);
   for (const auto& [name, pod] : pods) all.objects.put(pod.object);
-  for (ModelWorkload& workload : workloads) {
-    const auto* resource = snapshot::controllerResourceOf(workload.owner());
-    if (resource != nullptr && controllerOf(workload) != nullptr) {
-      if (!workload.unreadable) all.controllers.of(resource->id).objects.put(workload.controller);
-      for (const auto& [revision, set] : workload.replica_sets)
-        all.controllers.of(ControllerKind::kReplicaSet).objects.put(set.object);
-    }
-    if (workload.autoscaler && may_read_autoscalers) all.autoscalers.put(autoscalerOf(workload));
-    if (workload.selected_by_hash) {
-      all.objects.put(std::make_shared<const kubeapi::Service>(kubeapi::Service{
-          workload.pod.meta,
-          kubeapi::Labels({{"app", workload.pod.meta.name}, {"pod-template-hash", "r0"}})}));
-    }
-    if (!workload.max_unavailable && !workload.min_available) continue;
-    auto budget = std::make_shared<kubeapi::PodDisruptionBudget>();
-    budget->meta = workload.pod.meta;
-    budget->selector.emplace().requirements.push_back(
-        {"app", kubeapi::SelectorOperator::kIn, {workload.pod.meta.name}});
-    budget->disruptions_allowed = disruptionsAllowed(workload);
-    budget->current_healthy =
-        static_cast<int>(std::ranges::count_if(workload.members, &ModelPod::ready));
-    budget->desired_healthy = budget->current_healthy - budget->disruptions_allowed;
-    budget->expected_pods =
-        static_cast<int>(workload.min_available ? workload.members.size() : workload.replicas);
-    // The scheduler does not watch finished pods, so they show only in this count.
-    if (workload.min_available) budget->expected_pods += workload.finished_pods;
-    budget->min_available = workload.min_available;
-    budget->forbids_disruptions = !workload.min_available && workload.max_unavailable == 0;
-    all.objects.put<kubeapi::PodDisruptionBudget>(std::move(budget));
-  }
+  for (ModelWorkload& workload : workloads) addObjectsOf(workload, all);
   return all;
 }
 
@@ -280,14 +282,22 @@ EvictionResult ModelCluster::requestMove(const kubeapi::Pod& pod, bool wanted,
 }
 
 drains::EvictionVerdict ModelCluster::askWebhook(ModelPod& pod) {
-  const snapshot::Snapshot seen = snapshot().value();
-  const rebalancing::History no_moves;
-  const rebalancing::MoveRules rules(seen, config, no_moves);
-  auto verdict =
-      drains::reviewEviction(rules, pod.object, drains::currentAttempts(*pod.object, seen.taken));
-  if (verdict.attempts && drains::needsRecording(*pod.object, *verdict.attempts))
-    applyPatch(pod, drains::attemptsPatch(*pod.object, verdict.attempts));
+  drains::EvictionVerdict verdict = webhook->ask(*pod.object);
+  webhook->flush();
   return verdict;
+}
+
+bool ModelCluster::requestEviction(ModelPod& pod) {
+  const bool is_held = webhook_works && ++webhook_calls != lost_call &&
+                       webhook->ask(*pod.object).result == drains::EvictionVerdict::Result::kHeld;
+  if (is_held || disruptionsAllowed(*pod.workload) <= 0) return false;
+  edit(pod, [&](kubeapi::Pod& object) {
+    object.status.conditions.push_back(
+        {"DisruptionTarget", "True", "EvictionByEvictionAPI", "", clock.wallNow()});
+  });
+  terminate(pod);
+  last_drained_[pod.node()] = pod.object;
+  return true;
 }
 
 void ModelCluster::drain(const Symbol& node, const ModelWorkload* selected) {
@@ -295,15 +305,7 @@ void ModelCluster::drain(const Symbol& node, const ModelWorkload* selected) {
     if (pod.node() != node || pod.terminates() || pod.workload->is("DaemonSet") ||
         (selected != nullptr && pod.workload != selected))
       continue;
-    const bool is_held =
-        webhook_works && askWebhook(pod).result == drains::EvictionVerdict::Result::kHeld;
-    if (is_held || disruptionsAllowed(*pod.workload) <= 0) continue;
-    edit(pod, [&](kubeapi::Pod& object) {
-      object.status.conditions.push_back(
-          {"DisruptionTarget", "True", "EvictionByEvictionAPI", "", clock.wallNow()});
-    });
-    terminate(pod);
-    last_drained_[node] = pod.object;
+    requestEviction(pod);
   }
 }
 
@@ -345,6 +347,7 @@ EvictionResult ModelCluster::patchPod(const kubeapi::Pod& pod, const std::string
   if (!may_set_deletion_cost && patch.find("pod-deletion-cost") != std::string::npos)
     return {kRefused, "the admission policy denied the request"};
   if (dry_run) return {};
+  if (failsPatchOf(*known)) return {kUnknown, "failed calling webhook"};
   if (answers_lost && eviction_delay > base::Duration::zero()) {
     late_evictions_.push_back({known->object, clock.wallNow() + eviction_delay, patch});
   } else {

@@ -45,6 +45,11 @@ struct ModelWorkload {
   };
   std::optional<Autoscaler> autoscaler = {};
 
+  // What a new pod does while another pod of the workload holds a lock.
+  enum class SecondPod : std::uint8_t { kRuns, kCrashes, kWaits };
+  SecondPod second_pod = SecondPod::kRuns;
+  std::optional<int> broken_revision = {};  // Its pods never become ready.
+
   bool never_ready = false;                          // its new pods
   std::optional<base::Duration> crashes_after = {};  // its new pods are ready only for this time
   bool over_quota = false;                           // it cannot create pods
@@ -85,6 +90,8 @@ struct ModelPod {
   std::optional<base::WallTime> starts_at = {};
   std::optional<base::WallTime> crashes_at = {};
   std::optional<base::WallTime> move_requested = {};
+  std::optional<base::WallTime> tries_lock_at = {};  // It is unset once the pod has the lock.
+  int crashes = 0;
 
   [[nodiscard]] const Symbol& node() const { return object->spec.node_name; }
   [[nodiscard]] bool terminates() const { return object->meta.deletion_time.has_value(); }

@@ -1,0 +1,257 @@
+// playDrainStory(): plays the evictors and the faults of a story on a ModelCluster.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "testing/builders/node_builder.h"
+#include "testing/builders/pod_builder.h"
+#include "testing/rebalancing/drain_story.h"
+#include "testing/rebalancing/model_cluster.h"
+
+namespace stowage::testing {
+namespace {
+
+class DrainPlayer {
+ public:
+  DrainPlayer(const DrainStory& story, bool with_stowage, std::uint64_t luck);
+  DrainOutcome play();
+
+ private:
+  using Fault = DrainStory::Fault;
+  using Kind = DrainStory::Kind;
+  // An evictor without a timeout is stopped after half an hour. All timers have ended an hour
+  // later.
+  static constexpr int kLongestDrain = 1800;
+  static constexpr int kEnd = 5400;
+
+  struct Evictor {
+    Symbol node;
+    int began = 0;
+    int next_attempt = began;
+    bool has_succeeded = false;
+  };
+
+  void addWorkload(const DrainStory::Workload& drawn);
+  void addNode(const std::string& name, std::ptrdiff_t slots) {
+    cluster_.setNode(makeNode(name).cpu(std::to_string(slots)).memory("64Gi"));
+  }
+  void cordon(const Symbol& name, bool cordoned);
+  // Returns whether it is `time`, and makes sure that the clock stops there.
+  bool isAt(int time) {
+    if (time > now_) next_ = std::min(next_, time);
+    return time == now_;
+  }
+  [[nodiscard]] bool serves(const ModelWorkload& workload) const {
+    return std::ranges::any_of(workload.members, [&](const ModelPod* pod) {
+      return pod->ready && !cluster_.switched_off.contains(pod->node());
+    });
+  }
+  void note(std::string_view who, std::string_view what) {
+    outcome_.timeline += fmt::format("{:6} {} {}\n", now_, who, what);
+  }
+  void injectFault();
+  void evict(Evictor& evictor);
+  void endDrain(const Evictor& evictor);
+  void observe();
+  void chooseNextStep();
+
+  const DrainStory& story_;
+  ModelCluster cluster_{"allNamespaces: true\nstartFirst: {enabled: true}"};
+  const base::WallTime began_ = cluster_.clock.wallNow();
+  std::vector<Evictor> evictors_{{"a"}};
+  int now_ = 0;
+  int next_ = 0;
+  int last_change_ = 0;
+  std::map<Symbol, std::string> states_;
+  std::set<Symbol> unreported_;  // The UIDs of last ready pods that were evicted under a leader.
+  DrainOutcome outcome_;
+};
+
+DrainPlayer::DrainPlayer(const DrainStory& story, bool with_stowage, std::uint64_t luck)
+    : story_(story) {
+  using enum DrainStory::Capacity;
+  cluster_.webhook_works = with_stowage && story.fault != Fault::kNoScheduler;
+  cluster_.rebalancer_hangs = !cluster_.webhook_works;
+  cluster_.setNamespace("kyverno", {});
+  cluster_.luck.emplace(luck);
+  std::string placed;
+  for (const DrainStory::Workload& each : story.workloads) placed += each.nodes;
+  const bool is_short = story.capacity == kShort || story.capacity == kNodeArrives;
+  addNode("a", std::ranges::count(placed, 'a'));
+  addNode("b", is_short ? std::ranges::count(placed, 'b') : 40);
+  addNode("c", is_short ? std::ranges::count(placed, 'c') + story.free_slots : 40);
+  for (const DrainStory::Workload& each : story.workloads) addWorkload(each);
+  cluster_.settle();
+  if (story.capacity == kFullQuota) cluster_.pod_quota = cluster_.pods.size();
+  if (story.second_drain) evictors_.push_back({"b", *story.second_drain});
+}
+
+void DrainPlayer::addWorkload(const DrainStory::Workload& drawn) {
+  const std::string name = fmt::format("w{}", cluster_.workloads.size());
+  PodBuilder pod =
+      makePod(name)
+          .cpu("1")
+          .scheduler("default-scheduler")
+          .owner(drawn.kind == Kind::kStatefulSet ? "StatefulSet" : "Deployment", name);
+  if (drawn.kind == Kind::kPolicyEngine) pod.ns("kyverno");
+  std::vector<Symbol> nodes;
+  for (const char node : drawn.nodes) nodes.emplace_back(std::string(1, node));
+  ModelWorkload& workload = cluster_.add(pod.edit(), nodes);
+  workload.startup = std::chrono::seconds(drawn.start);
+  workload.grace = std::chrono::seconds(drawn.stop);
+  workload.min_ready = std::chrono::seconds(drawn.min_ready);
+  workload.allows_surge = drawn.kind != Kind::kRecreate;
+  if (drawn.budget == DrainStory::Budget::kOneUnavailable) workload.max_unavailable = 1;
+  if (drawn.budget == DrainStory::Budget::kBlocking)
+    workload.min_available = static_cast<int>(nodes.size());
+  if (drawn.kind == Kind::kSecondPodCrashes)
+    workload.second_pod = ModelWorkload::SecondPod::kCrashes;
+  if (drawn.kind == Kind::kSecondPodWaits) workload.second_pod = ModelWorkload::SecondPod::kWaits;
+  if (drawn.kind == Kind::kRollout) workload.revision = 1;
+  if (drawn.kind == Kind::kBrokenRollout) workload.broken_revision = workload.revision = 1;
+  outcome_.workloads.emplace_back();
+}
+
+void DrainPlayer::cordon(const Symbol& name, bool cordoned) {
+  const auto node = std::make_shared<kubeapi::Node>(*cluster_.nodes.at(name));
+  node->unschedulable = cordoned;
+  cluster_.setNode(node);
+  note(name.view(), cordoned ? "is cordoned" : "is uncordoned");
+}
+
+void DrainPlayer::injectFault() {
+  const int number = story_.fault_number;
+  if (story_.fault == Fault::kLostCall) cluster_.lost_call = number;
+  if (story_.fault == Fault::kFailedWrite) cluster_.failed_patch = number;
+  if (story_.fault == Fault::kLateWatch && (isAt(number) || isAt(0)))
+    cluster_.watches_frozen = now_ == 0;
+  if (story_.fault != Fault::kNewLeader) return;
+  // The other replica answers at once, and leads when the Lease has expired.
+  if (isAt(number)) {
+    cluster_.killLeader();
+    cluster_.rebalancer_hangs = true;
+  }
+  if (isAt(number + 15)) cluster_.rebalancer_hangs = false;
+}
+
+void DrainPlayer::evict(Evictor& evictor) {
+  if (evictor.has_succeeded ||
+      evictor.next_attempt >= evictor.began + story_.timeout.value_or(kLongestDrain) ||
+      !isAt(evictor.next_attempt))
+    return;
+  evictor.has_succeeded = true;
+  for (auto& [name, pod] : cluster_.pods) {
+    if (pod.node() != evictor.node || pod.terminates()) continue;
+    const bool was_ready = pod.ready;
+    if (!cluster_.requestEviction(pod)) {
+      evictor.has_succeeded = false;
+      if (story_.one_by_one) break;
+    } else if (was_ready && !cluster_.rebalancer_hangs &&
+               std::ranges::none_of(pod.workload->members, &ModelPod::ready)) {
+      unreported_.insert(pod.object->meta.uid);
+    }
+  }
+  // A drain that a budget blocks for good would otherwise take most of the test's time.
+  evictor.next_attempt += now_ - last_change_ > 120 ? std::max(story_.retry, 60) : story_.retry;
+  isAt(evictor.next_attempt);
+  if (std::ranges::all_of(evictors_, &Evictor::has_succeeded)) outcome_.drained_at = now_;
+}
+
+void DrainPlayer::endDrain(const Evictor& evictor) {
+  using enum DrainStory::Ending;
+  const int time = evictor.began + *story_.timeout + story_.ending_delay;
+  if (story_.ending == kUncordon && isAt(time)) cordon(evictor.node, false);
+  if (story_.removesMachines() && isAt(time)) {
+    cluster_.switched_off.insert(evictor.node);
+    note(evictor.node.view(), "is switched off");
+    if (story_.ending == kDeleteNode) cluster_.removeNodeObject(evictor.node);
+  }
+  // The node controller and the garbage collector of pods need this long to notice.
+  if (story_.ending == kSwitchOff && isAt(time + 50)) cluster_.setReachable(evictor.node, false);
+  if (story_.ending == kSwitchOff) isAt(time + 350);
+  if (story_.ending == kDeleteNode && isAt(time + 60)) cluster_.removeNode(evictor.node);
+}
+
+void DrainPlayer::observe() {
+  outcome_.has_released_pods = false;
+  for (const auto& [name, pod] : cluster_.pods) {
+    outcome_.has_released_pods |= pod.released && !pod.terminates();
+    std::string state = pod.node().empty()
+                            ? "is pending"
+                            : (pod.ready ? "is ready on " : "is unready on ") + pod.node().str();
+    if (pod.released) state += ", released";
+    if (pod.terminates()) state = "terminates";
+    if (std::exchange(states_[name], state) == state) continue;
+    note(name.view(), state);
+    last_change_ = now_;
+  }
+  for (const scheduling::PodEvent& event : std::exchange(cluster_.events.events, {})) {
+    if (event.reason == "NotHeld") unreported_.erase(event.pod.uid);
+    if (event.reason != "Released") note(event.pod.name.view(), event.note);
+  }
+  for (std::size_t i = 0; i < outcome_.workloads.size(); ++i) {
+    const ModelWorkload& workload = cluster_.workloads[i];
+    DrainOutcome::Workload& seen = outcome_.workloads[i];
+    const bool was_down = std::exchange(seen.is_down, !serves(workload));
+    seen.outages += seen.is_down && !was_down ? 1 : 0;
+    seen.has_replicas = std::cmp_greater_equal(
+        std::ranges::count_if(workload.members, &ModelPod::ready), workload.replicas);
+    // An evicted policy engine still admits the replacements of the same second.
+    if (story_.workloads[i].kind == Kind::kPolicyEngine) cluster_.admission_down = seen.is_down;
+  }
+}
+
+// The clock stops wherever something is due, and otherwise takes longer steps the longer nothing
+// has changed.
+void DrainPlayer::chooseNextStep() {
+  for (const auto& [name, pod] : cluster_.pods) {
+    for (const auto& time :
+         {pod.starts_at, pod.tries_lock_at, pod.object->meta.deletion_time,
+          std::optional<base::WallTime>(pod.ready_since + pod.workload->min_ready)}) {
+      if (time) isAt(static_cast<int>(base::inSeconds(*time - began_)));
+    }
+  }
+  const int quiet = now_ - last_change_;
+  if (outcome_.has_released_pods || quiet < 3) isAt(now_ + std::max(1, quiet));
+}
+
+DrainOutcome DrainPlayer::play() {
+  for (; now_ < kEnd; now_ = next_) {
+    next_ = kEnd;
+    const int patches = cluster_.patches;
+    if (cluster_.webhook_works) injectFault();
+    if (story_.capacity == DrainStory::Capacity::kNodeArrives && isAt(story_.node_arrives))
+      addNode("new", 40);
+    cluster_.tick({});
+    cluster_.settle();
+    for (const Evictor& evictor : evictors_) {
+      if (isAt(evictor.began)) cordon(evictor.node, true);
+    }
+    for (Evictor& evictor : evictors_) {
+      evict(evictor);
+      if (story_.timeout) endDrain(evictor);
+    }
+    cluster_.settle();
+    observe();
+    // The leader's next step follows a second after a write, and the retry of a failed one after
+    // two.
+    if (cluster_.patches != patches) isAt(now_ + 1);
+    if (cluster_.failed_patch > patches && cluster_.failed_patch <= cluster_.patches)
+      last_change_ = now_;
+    chooseNextStep();
+    for (DrainOutcome::Workload& each : outcome_.workloads)
+      each.seconds_down += each.is_down ? next_ - now_ : 0;
+    cluster_.clock.advance(std::chrono::seconds(next_ - now_));
+  }
+  outcome_.unreported_outages = static_cast<int>(unreported_.size());
+  return outcome_;
+}
+
+}  // namespace
+
+DrainOutcome playDrainStory(const DrainStory& story, bool with_stowage, std::uint64_t luck) {
+  return DrainPlayer(story, with_stowage, luck).play();
+}
+
+}  // namespace stowage::testing

@@ -1,0 +1,84 @@
+// A DrainStory is a small cluster, an evictor and a fault, all drawn from a seed before anything is
+// played. The twin test plays it with and without Stowage. All times are seconds after the first
+// cordon. The nodes a and b can be drained, and c stays.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace stowage::testing {
+
+struct DrainStory {
+  enum class Kind : std::uint8_t {
+    kPlain,
+    kRecreate,
+    kStatefulSet,
+    kSecondPodCrashes,
+    kSecondPodWaits,
+    kRollout,
+    kBrokenRollout,
+    kPolicyEngine,  // No other pod can be created or patched while it is down.
+  };
+  enum class Budget : std::uint8_t { kNone, kOneUnavailable, kBlocking };
+  struct Workload {
+    Kind kind = Kind::kPlain;
+    std::string nodes;  // It has a letter for each replica.
+    Budget budget = Budget::kNone;
+    int start = 0;
+    int stop = 0;
+    int min_ready = 0;
+  };
+  enum class Capacity : std::uint8_t { kPlenty, kShort, kNodeArrives, kFullQuota };
+  enum class Ending : std::uint8_t { kNothing, kUncordon, kDeleteNode, kSwitchOff };
+  enum class Fault : std::uint8_t {
+    kNone,
+    kLateWatch,
+    kLostCall,
+    kFailedWrite,
+    kNewLeader,
+    kNoScheduler
+  };
+
+  std::vector<Workload> workloads;
+  Capacity capacity = Capacity::kPlenty;
+  int free_slots = 0;  // How many more pods fit while capacity is short.
+  int node_arrives = 0;
+  bool one_by_one = false;
+  int retry = 0;
+  std::optional<int> timeout;
+  Ending ending = Ending::kNothing;  // It follows the timeout, even if the drain has succeeded.
+  int ending_delay = 0;
+  std::optional<int> second_drain;  // When the drain of node b begins.
+  Fault fault = Fault::kNone;
+  int fault_number =
+      0;  // The watch's delay, the number of the call or write, or when the leader dies.
+
+  [[nodiscard]] bool removesMachines() const { return timeout && ending >= Ending::kDeleteNode; }
+};
+
+DrainStory drawDrainStory(std::uint64_t seed);
+std::string describe(const DrainStory& story);
+// Returns the stories that lack one workload or one complication of this one.
+std::vector<DrainStory> simplerStories(const DrainStory& story);
+
+// What a user sees. It comes from API objects and from the model, and from no rule of the product.
+struct DrainOutcome {
+  struct Workload {
+    int outages = 0;
+    int seconds_down = 0;
+    bool is_down = false;
+    bool has_replicas = false;
+  };
+  std::vector<Workload> workloads;
+  std::optional<int> drained_at;  // It is unset unless all drains have succeeded.
+  int unreported_outages = 0;
+  bool has_released_pods = false;
+  std::string timeline;
+};
+
+// `luck` decides which of several pending pods is scheduled first.
+DrainOutcome playDrainStory(const DrainStory& story, bool with_stowage, std::uint64_t luck);
+
+}  // namespace stowage::testing

@@ -1,0 +1,32 @@
+// ModelWebhook runs one replica of the real eviction webhook on the watches of a ModelCluster,
+// which outlives it. Not thread safe.
+#pragma once
+
+#include "drains/eviction_reviewer.h"
+
+namespace stowage::testing {
+
+class ModelCluster;
+
+class ModelWebhook final : public drains::WebhookCluster {
+ public:
+  explicit ModelWebhook(ModelCluster& cluster);
+
+  drains::EvictionVerdict ask(const kubeapi::Pod& evicted);
+  // One round of the background writer.
+  void flush() { reviewer_.recorder().flush({}); }
+
+  [[nodiscard]] kubeapi::PodPtr pod(std::string_view ns, std::string_view name) const override;
+  [[nodiscard]] kubeapi::NodePtr node(const base::Symbol& name) const override;
+  [[nodiscard]] std::vector<kubeapi::PodPtr> podsByKey(const std::string& key) const override;
+  void addRelatedObjects(const kubeapi::Pod& owned, snapshot::Snapshot& snapshot) const override;
+  base::Status annotate(const kubeapi::Pod& pod, const std::string& patch,
+                        const std::stop_token& stop) override;
+
+ private:
+  ModelCluster& cluster_;
+  drains::EvictionReviewer reviewer_;
+  mutable std::map<kubeapi::PodPtr, std::vector<std::string>> keys_;
+};
+
+}  // namespace stowage::testing
