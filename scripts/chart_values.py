@@ -36,8 +36,8 @@ LEVEL = {"type": "integer", "minimum": 0, "maximum": 10}
 CONFIG = {**FREE, "allOf": [{"properties": {"rebalancing": {"properties": {"maxUnavailable": {
     "description": "How many pods of the whole cluster may be unavailable because of moves",
     "type": ["integer", "null"], "minimum": 1, "maximum": 200, "default": 5}}}, "startFirst": {"properties": {"holdTimeout": {
-    "description": "How long the eviction webhook holds an eviction at most",
-    "type": ["string", "null"], "pattern": r"^([0-9]*\.?[0-9]+(ms|[smh]))+$", "default": "90s"}}}}}]}
+    "description": "How long the eviction webhook holds an eviction at most. By default 90s, or 10m while Karpenter removes a node voluntarily",
+    "type": ["string", "null"], "pattern": r"^([0-9]*\.?[0-9]+(ms|[smh]))+$"}}}}}]}
 
 
 def one_of(*values):

@@ -49,7 +49,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   rebalance  20,000 random stories; 50 killed leaders, and 90 seconds without the API server; pool upgrades;
              100 spread nodes are emptied: beside the real descheduler, and with the real Karpenter
   rebalance-tsan  the integration tests of rebalancing, with the scheduler under ThreadSanitizer
-  webhook  drains that wait for the deadlines of the eviction webhook, and drains while the webhook fails
+  webhook  drains that wait for the deadlines of the eviction webhook, bursts of evictions, drains while the webhook fails, and 20,000 twin stories
   gangs    20,000 random stories each of starts and of whole lives of gangs; the corner cases beside kube-scheduler
   claims   10,000 random stories of two schedulers on the same devices; 300 freed GPUs beside kube-scheduler
   kueue    the real Kueue admits gangs, with the queues of docs/guides/kueue.md
@@ -169,6 +169,7 @@ prepare() {
     etcd) build_with_cluster stowage_etcd_group_it ;;
     soak) build_with_cluster stowage_two_schedulers_it ;;
     gangs | claims) build_with_cluster scheduling_test ;;
+    webhook) build_with_cluster stowage_drains_test ;;
     rebalance) install_packages iproute2 && build_with_cluster stowage_rebalancing_test ;;
     recipes | faults | restores) install_packages zookeeper iproute2 nftables && build_with_cluster ;;
     *) build_with_cluster ;;
@@ -225,6 +226,8 @@ part() {
       step "$1-sample" tests/integration/rebalancing/sample_test.py "$BUILD"
       step "$1" tests/integration/rebalancing/comparison_test.py "$BUILD" ;;
     webhook) step "$1-deadlines" tests/integration/rebalancing/webhook_deadlines_test.py "$BUILD"
+      step "$1-bursts" tests/integration/rebalancing/webhook_bursts_test.py "$BUILD"
+      step "$1-twins" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/drains/stowage_drains_test"
       step "$1-failures" tests/integration/rebalancing/webhook_failures_test.py "$BUILD" ;;
     gangs) step "$1" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='GangStories*:GangLives*'
       step "$1-cases" tests/integration/pod_group_cases/pod_group_cases_test.py "$BUILD" ;;

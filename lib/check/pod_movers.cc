@@ -61,7 +61,8 @@ void checkWhenEmpty(const CheckInput& input, std::vector<CheckFinding>& out) {
       "these NodePools have the consolidationPolicy WhenEmpty, which costs money because Karpenter "
       "neither removes underused nodes nor replaces them with cheaper ones: " +
           input::firstFewNames(pools),
-      "if their pods may be evicted, let Karpenter consolidate them"};
+      "annotate their single databases and their pods with emptyDir data with "
+      "karpenter.sh/do-not-disrupt=true. Then let Karpenter consolidate them"};
   if (std::ranges::any_of(input.programs, &InstalledProgram::movesPods))
     finding.next += ", and set scheduler.config.rebalancing.mode=Disabled";
   if (!hasEvictionWebhook(input))

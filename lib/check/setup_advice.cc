@@ -56,12 +56,13 @@ class SetupAdvisor {
     using planning::ReleaseCause;
     config::SchedulerConfig config;
     config.all_namespaces = true;
+    config.leader_election.resource_namespace = current_.ns;
     const rebalancing::History history;
     const rebalancing::MoveRules rules(snapshot_, config, history);
     std::set<std::string> names;
     for (const kubeapi::PodPtr& pod : snapshot_.objects.all<kubeapi::Pod>()) {
-      if (!snapshot::isActive(*pod) || !rules.hasOptedIn(*pod)) continue;
-      const auto refusal = rules.disruption().releases().whyNot(*pod);
+      if (!snapshot::isActive(*pod) || !(rules.hasOptedIn(*pod) || rules.isSelectedForHolds(*pod))) continue;
+      const auto refusal = rules.whyNotHeld(*pod);
       // A paused rollout will be resumed, and the scheduler can read what this user cannot.
       if (refusal && refusal->cause != ReleaseCause::kRollout &&
           refusal->cause != ReleaseCause::kInputMissing)
@@ -85,9 +86,9 @@ class SetupAdvisor {
     note(
         "setup-single-replicas",
         fmt::format("with startFirst, these Deployments of one replica briefly run twice when they "
-                    "move, as they do in a rollout: {}",
+                    "move: {}",
                     fmt::join(names, ", ")),
-        "if one of them must never run twice, first give it the strategy Recreate");
+        "if one of them cannot run beside its old pod, first give it the strategy Recreate");
   }
 
   // AKS Automatic also forbids the toleration that the chart gives to its pods, so it is removed.

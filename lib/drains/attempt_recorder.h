@@ -24,9 +24,11 @@ class AttemptRecorder {
 
   [[nodiscard]] std::optional<EvictionAttempts> attemptsOf(const kubeapi::Pod& pod) const;
   // Fails if the API server has refused an earlier write, so that the leader knows nothing of the
-  // attempts.
+  // attempts. Temporary errors are retried instead.
   base::Status record(const kubeapi::PodPtr& pod, const EvictionAttempts& attempts);
 
+  // Call this while startFirst is off, because the leader then removes the annotations.
+  void clear();
   // Sends the writes that are due, and forgets the pods whose drains have ended.
   void flush(const std::stop_token& stop);
   // Calls flush() whenever there is work, until `stop`.

@@ -9,6 +9,19 @@ namespace stowage::drains {
 
 // Cluster Autoscaler and many scripts give up a drain after two minutes.
 inline constexpr base::Duration kDefaultHoldTimeout = std::chrono::seconds(90);
+// Karpenter retries without a limit while it removes a node voluntarily.
+inline constexpr base::Duration kKarpenterHoldTimeout = std::chrono::minutes(10);
+// A scheduler binds the waiting pods within this time after their node has been initialized.
+inline constexpr base::Duration kTimeToUseNewNode = std::chrono::seconds(30);
+// A release that got no answer is sent again after this time.
+inline constexpr base::Duration kReleaseRetry = std::chrono::seconds(2);
+// The longest delay of a node's spare replicas. A drain may never select the pods that they wait
+// for.
+inline constexpr base::Duration kMaxSpareDelay = std::chrono::seconds(10);
+// The evictions of one burst share an estimate of the capacity, and a read of a sibling's node.
+inline constexpr base::Duration kBurst = std::chrono::milliseconds(500);
+// The API server waits two seconds for the webhook, which may have to read two nodes.
+inline constexpr base::Duration kNodeReadTimeout = std::chrono::milliseconds(800);
 // A hold ends if the leader releases no pod for this long, which is enough for a new one to take
 // over.
 inline constexpr base::Duration kMaxWaitForRelease = std::chrono::seconds(30);

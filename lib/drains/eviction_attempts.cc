@@ -1,6 +1,7 @@
 #include "drains/eviction_attempts.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "base/parse_number.h"
 #include "base/text.h"
@@ -25,6 +26,8 @@ std::string attemptsJson(const kubeapi::Pod& pod, const EvictionAttempts& attemp
     if (attempts.holds == 0) return;
     out.text("heldSince", base::formatTime(attempts.held_since));
     out.number("holds", attempts.holds);
+    if (attempts.failure != HoldFailure::kNone)
+      out.text("failure", attempts.failure == HoldFailure::kCrashed ? "Crashed" : "NotCreated");
   });
   return text;
 }
@@ -45,6 +48,8 @@ std::optional<EvictionAttempts> recordedAttempts(const kubeapi::Pod& pod) {
     if (name == "lastAttempt") attempts.last = base::parseTime(value).value_or(base::WallTime());
     if (name == "heldSince")
       attempts.held_since = base::parseTime(value).value_or(base::WallTime());
+    if (name == "failure")
+      attempts.failure = value == "Crashed" ? HoldFailure::kCrashed : HoldFailure::kNotCreated;
     if (name == "holds") attempts.holds = base::parseNumber<int>(scan.value()).value_or(0);
   }
   if (!is_own || attempts.last <= base::WallTime()) return std::nullopt;
@@ -63,7 +68,11 @@ std::optional<EvictionAttempts> currentAttempts(const kubeapi::Pod& pod, base::W
 
 EvictionAttempts mergeAttempts(const EvictionAttempts& a, const EvictionAttempts& b) {
   EvictionAttempts merged = a.holds > b.holds ? a : b;
-  if (a.holds == b.holds) merged.held_since = std::min(a.held_since, b.held_since);
+  if (a.holds == b.holds) {
+    merged.held_since = std::min(a.held_since, b.held_since);
+    merged.failure = std::max(a.failure, b.failure);
+  }
+  merged.last_failed_write = std::max(a.last_failed_write, b.last_failed_write);
   merged.last = std::max(a.last, b.last);
   return merged;
 }
@@ -81,6 +90,9 @@ std::string attemptsPatch(const kubeapi::Pod& pod,
   out.element([&] {
     out.present("metadata", [&] {
       out.text("uid", pod.meta.uid.view());
+      // An update must not overwrite a failure that the leader has just recorded.
+      if (attempts && hasEvictionAnnotation(pod))
+        out.text("resourceVersion", pod.meta.resource_version);
       out.present("annotations", [&] {
         attempts ? out.text(kEvictionAnnotation, attemptsJson(pod, *attempts))
                  : out.raw(kEvictionAnnotation, "null");
@@ -88,6 +100,16 @@ std::string attemptsPatch(const kubeapi::Pod& pod,
     });
   });
   return body;
+}
+
+std::string withHoldFailure(const std::string& patch, const kubeapi::Pod& pod,
+                            HoldFailure failure) {
+  std::optional<EvictionAttempts> attempts = recordedAttempts(pod);
+  if (!attempts || failure == HoldFailure::kNone) return patch;
+  attempts->failure = failure;
+  nlohmann::json extended = nlohmann::json::parse(patch);
+  extended["metadata"]["annotations"][kEvictionAnnotation] = attemptsJson(pod, *attempts);
+  return extended.dump();
 }
 
 }  // namespace stowage::drains

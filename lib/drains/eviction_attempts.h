@@ -3,6 +3,7 @@
 // docs/reference/drains.md has the format. Pure functions.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -17,10 +18,16 @@ inline constexpr const char* kEvictionAnnotation = "stowage.dev/eviction";
 // an evictor that rarely retries still succeeds, and forged requests start few surge pods.
 inline constexpr int kMaxHolds = 2;
 
+// Why the leader has given up the latest hold.
+enum class HoldFailure : std::uint8_t { kNone, kNotCreated, kCrashed };
+
 struct EvictionAttempts {
   base::WallTime last{};
   int holds = 0;                // It stays 0 while only a budget refuses the evictions.
   base::WallTime held_since{};  // The start of the latest hold.
+  HoldFailure failure = HoldFailure::kNone;
+  // When this replica last failed to write the annotation. It is not stored.
+  base::WallTime last_failed_write{};
 
   [[nodiscard]] bool areOngoing(base::WallTime now) const { return now - last < kMaxRetryGap; }
   friend bool operator==(const EvictionAttempts&, const EvictionAttempts&) = default;
@@ -39,5 +46,7 @@ bool needsRecording(const kubeapi::Pod& pod, const EvictionAttempts& attempts);
 
 // Returns a merge patch that sets the annotation, or removes it.
 std::string attemptsPatch(const kubeapi::Pod& pod, const std::optional<EvictionAttempts>& attempts);
+// Extends a patch of a held pod, so that it also records the failure of the hold.
+std::string withHoldFailure(const std::string& patch, const kubeapi::Pod& pod, HoldFailure failure);
 
 }  // namespace stowage::drains

@@ -11,28 +11,146 @@
 #include "conventions/spot_notice.h"
 #include "drains/drain_signs.h"
 #include "drains/durations.h"
+#include "drains/hold_deadlines.h"
+#include "drains/surge_health.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::drains {
 namespace {
+
+// A ReplicaSet deletes all its pods at the end of a rollout, and the surge pod after an undo.
+bool isAboutToBeDeleted(const MoveRules& rules, const kubeapi::Pod& pod) {
+  const auto set = replicaSetOfPod(rules, pod);
+  if (set == nullptr) return false;
+  return set->replicas == 0 || (snapshot::hasSurgeDeletionCost(pod) && surplusOf(rules, pod) > 0);
+}
+
+// If all serving pods are on nodes that are cordoned or tainted for removal, they can be evicted at
+// the same moment and through different replicas of the webhook. The UID makes every replica choose
+// the same pod to stay.
+bool isChosenToStay(const MoveRules& rules, const kubeapi::PodPtr& pod,
+                    const std::vector<kubeapi::PodPtr>& serving) {
+  const base::WallTime now = rules.snapshot().taken;
+  // A rollout deletes the pods of the former revision as soon as a new one is available.
+  const auto creation = [](const auto& each) {
+    return std::pair(each->meta.creation_time, each->meta.uid.view());
+  };
+  const auto newest_set = replicaSetOfPod(rules, *std::ranges::max(serving, {}, creation));
+  const auto rank = [&](const kubeapi::PodPtr& each) {
+    const auto released = releasedPod(rules.workloads(), each);
+    const bool cannot_be_held = holdDeadline(rules, *each, now) <= now;
+    const bool is_outdated = replicaSetOfPod(rules, *each) != newest_set;
+    const auto is_released_later = [&](const kubeapi::PodPtr& other) {
+      const auto release = snapshot::releaseOf(*other);
+      return release && release->since > released->release.since;
+    };
+    const bool is_replaced =
+        released && (released->is_replaced || std::ranges::any_of(serving, is_released_later));
+    return std::tuple(is_replaced, cannot_be_held, is_outdated, each->meta.uid.view());
+  };
+  return std::ranges::min(serving, {}, rank)->meta.uid == pod->meta.uid;
+}
+
+// What a workload has left if one of its pods is evicted.
+enum class Remainder : std::uint8_t { kNoReadyPod, kNoAvailablePod, kEnough };
+
+Remainder remainderWithout(const MoveRules& rules, const kubeapi::PodPtr& pod,
+                           const WorkloadRef& workload) {
+  const std::vector<kubeapi::PodPtr> serving = servingPodsOf(rules, workload);
+  if (std::ranges::count(serving, pod) == 0) return Remainder::kEnough;
+  bool one_stays = false;
+  for (const kubeapi::PodPtr& each : serving) {
+    if (!keepsServing(*each, rules.node(each->spec.node_name).get())) continue;
+    if (rules.workloads().isAvailable(*each, rules.workloads().minReady(workload)))
+      return Remainder::kEnough;
+    one_stays = true;
+  }
+  if (one_stays) return Remainder::kNoAvailablePod;
+  return isChosenToStay(rules, pod, serving) ? Remainder::kNoReadyPod : Remainder::kEnough;
+}
+
+// Returns "" if the pod can be held. `owned` is the pod as it was before any release.
+std::string whyUnprotected(const MoveRules& rules, const kubeapi::Pod& owned,
+                           base::WallTime since) {
+  if (auto refusal = rules.whyNotHeld(owned)) return std::move(refusal->why);
+  if (holdDeadline(rules, owned, since) > since) return {};
+  return conventions::spotNoticeOf(*rules.node(owned.spec.node_name))
+             ? "its spot node could disappear before the pod has stopped"
+             : "the terminationGracePeriod of its node leaves no time to wait";
+}
+
+// In a large drain, a held pod may have to wait while the leader releases the others.
+bool isLeaderReleasingPods(const MoveRules& rules) {
+  return std::ranges::any_of(rules.workloads().released(), [&](const auto& each) {
+    return snapshot::releaseOf(*each.second)->since > rules.snapshot().taken - kMaxWaitForRelease;
+  });
+}
+
+// Returns "" while waiting can still help.
+std::string whyHoldEnds(const MoveRules& rules, const kubeapi::PodPtr& pod,
+                        const WorkloadRef& workload, const EvictionAttempts& hold) {
+  const base::WallTime now = rules.snapshot().taken;
+  const auto released = releasedPod(rules.workloads(), pod);
+  const HoldFailure failure = released ? hold.failure : recordedFailure(rules, *pod, hold);
+  if (const base::WallTime deadline = holdDeadline(rules, *pod, hold.held_since); now >= deadline)
+    return failure != HoldFailure::kNone
+               ? describe(failure)
+               : "no new pod was ready by the deadline, " + base::formatTime(deadline);
+  std::vector<kubeapi::PodPtr> replacements = replacementsUnderWay(rules, workload);
+  std::erase(replacements, pod);
+  if (hasStalled(rules, *pod, hold.held_since, replacements))
+    return "no new pod was ready in its usual time, or waiting for a node that is launching";
+  if (!replacements.empty()) return {};
+  // The leader should give a refused pod back first, but the drain must not depend on that.
+  if (released && failure == HoldFailure::kNone)
+    return failureOfSurge(rules, *released, 2 * kMaxWaitForCreation) == HoldFailure::kNotCreated
+               ? describe(HoldFailure::kNotCreated)
+               : "";
+  // Until the ReplicaSet has deleted the crashing pod, an eviction would leave that pod in its
+  // backoff.
+  if (failure != HoldFailure::kNone)
+    return !released && surplusOf(rules, *pod) > 0 ? "" : describe(failure);
+  // The leader can only act once it knows of the hold.
+  const bool may_be_released =
+      now < std::max(hold.held_since, hold.last_failed_write) + kMaxWaitForRelease;
+  return may_be_released || isLeaderReleasingPods(rules) ? "" : kNotReleased;
+}
+
+bool continuesHold(const EvictionAttempts& earlier, base::WallTime now) {
+  return earlier.holds == kMaxHolds || (earlier.holds > 0 && earlier.areOngoing(now));
+}
+
+// Decides about a pod that its workload cannot spare.
+EvictionVerdict tryToHold(const MoveRules& rules, const kubeapi::PodPtr& pod,
+                          const kubeapi::Pod& owned, const EvictionAttempts& earlier) {
+  using enum EvictionVerdict::Result;
+  const base::WallTime now = rules.snapshot().taken;
+  EvictionAttempts hold =
+      continuesHold(earlier, now) ? earlier : EvictionAttempts{now, earlier.holds + 1, now};
+  hold.last = now;
+  if (std::string why = whyUnprotected(rules, owned, hold.held_since); !why.empty())
+    return {kUnprotected, std::move(why)};
+  if (earlier.holds == kMaxHolds && !earlier.areOngoing(now) && !snapshot::releaseOf(*pod))
+    return {kTimedOut, "it was held twice, and the evictor did not retry within a minute"};
+  const WorkloadRef workload = rules.workloads().refOf(owned);
+  if (std::string why = whyHoldEnds(rules, pod, workload, hold); !why.empty())
+    return {kTimedOut, std::move(why)};
+  return {kHeld,
+          fmt::format("Stowage holds this eviction until a new pod of {} is ready; keep retrying, "
+                      "at most until {}",
+                      workload.key, base::formatTime(holdDeadline(rules, *pod, hold.held_since))),
+          hold};
+}
+
+}  // namespace
 
 bool isServing(const kubeapi::Pod& pod, const kubeapi::Node* node) {
   return node != nullptr && conventions::isReady(*node) && snapshot::isActive(pod) &&
          snapshot::countsAsReady(pod);
 }
 
-bool isStarting(const kubeapi::Pod& pod, base::WallTime now) {
-  return !snapshot::countsAsReady(pod) && pod.meta.creation_time > now - kMaxStartingAge;
-}
-
-// A ReplicaSet deletes all its pods at the end of a rollout, and the surge pod after an undo.
-bool isAboutToBeDeleted(const MoveRules& rules, const kubeapi::Pod& pod) {
-  const auto set = replicaSetOfPod(rules, pod);
-  if (set == nullptr) return false;
-  const auto is_sibling = [&](const auto& each) { return replicaSetOfPod(rules, *each) == set; };
-  return set->replicas == 0 ||
-         (snapshot::hasSurgeDeletionCost(pod) &&
-          std::ranges::count_if(rules.workloadOf(pod), is_sibling) > set->replicas.value_or(1));
+bool keepsServing(const kubeapi::Pod& pod, const kubeapi::Node* node) {
+  return isServing(pod, node) && !isCordonedOrDraining(*node);
 }
 
 std::vector<kubeapi::PodPtr> servingPodsOf(const MoveRules& rules, const WorkloadRef& workload) {
@@ -48,201 +166,73 @@ std::vector<kubeapi::PodPtr> servingPodsOf(const MoveRules& rules, const Workloa
   return pods;
 }
 
-// If all serving pods are on nodes that are cordoned or tainted for removal, they can be evicted at
-// the same moment and through different replicas of the webhook. The UID makes every replica choose
-// the same pod to stay.
-bool isLastServingPod(const MoveRules& rules, const kubeapi::PodPtr& pod,
-                      const WorkloadRef& workload) {
-  const std::vector<kubeapi::PodPtr> serving = servingPodsOf(rules, workload);
-  const auto stays = [&](const kubeapi::PodPtr& each) {
-    return keepsServing(*each, rules.node(each->spec.node_name).get());
-  };
-  if (serving.empty() || std::ranges::any_of(serving, stays)) return false;
-  const base::WallTime now = rules.snapshot().taken;
-  // A rollout deletes the pods of the former revision as soon as a new one is available.
-  const auto creation = [](const auto& each) {
-    return std::pair(each->meta.creation_time, each->meta.uid.view());
-  };
-  const auto newest_set = replicaSetOfPod(rules, *std::ranges::max(serving, {}, creation));
-  const auto rank = [&](const kubeapi::PodPtr& each) {
-    const auto released = releasedPod(rules.workloads(), each);
-    const bool cannot_be_held = holdDeadline(rules, *each, now) <= now;
-    const bool is_outdated = replicaSetOfPod(rules, *each) != newest_set;
-    return std::tuple(released && released->is_replaced, cannot_be_held, is_outdated,
-                      each->meta.uid.view());
-  };
-  return std::ranges::min(serving, {}, rank)->meta.uid == pod->meta.uid;
+kubeapi::Pod beforeRelease(const kubeapi::Pod& pod) {
+  const auto release = snapshot::releaseOf(pod);
+  return release ? snapshot::givenBack(pod, *release) : pod;
 }
 
-// A starting pod counts even while it terminates, because its ReplicaSet then creates another one.
-bool hasReplacementUnderWay(const MoveRules& rules, const WorkloadRef& workload) {
-  return std::ranges::any_of(rules.snapshot().objects.all<kubeapi::Pod>(), [&](const auto& pod) {
-    return !kubeapi::isTerminal(*pod) && isStarting(*pod, rules.snapshot().taken) &&
-           workloadKeyOf(*pod) == workload.key;
-  });
+std::ptrdiff_t surplusOf(const MoveRules& rules, const kubeapi::Pod& pod) {
+  const auto set = replicaSetOfPod(rules, pod);
+  const auto is_sibling = [&](const auto& each) { return replicaSetOfPod(rules, *each) == set; };
+  return std::ranges::count_if(rules.workloadOf(pod), is_sibling) -
+         (set == nullptr ? 0 : set->replicas.value_or(1));
 }
 
-// In a large drain, the ReplicaSet controller can be many seconds behind. Until it has tried to
-// create the surge pod, the status of the ReplicaSet still counts the released pod.
-bool isSurgePodRefused(const MoveRules& rules, const ReleasedPod& released, base::Duration wait) {
-  if (released.surge != nullptr || released.release.since > rules.snapshot().taken - wait)
-    return false;
-  const auto set = replicaSetOfPod(rules, *released.pod);
-  return (set == nullptr || set->ready_replicas.value_or(0) < set->replicas) &&
-         !hasReplacementUnderWay(rules, released.workload);
-}
-
-// The leader gives up a hold by pausing the pod's releases until exactly the hold's deadline.
-bool hasLeaderGivenUp(const MoveRules& rules, const kubeapi::Pod& pod) {
-  return isHeld(pod, rules.snapshot().taken) &&
-         snapshot::noReleaseBefore(pod) == recordedDeadline(rules, pod);
-}
-
-// Returns "" if the pod can be held. `owned` is the pod as it was before any release.
-std::string whyUnprotected(const MoveRules& rules, const kubeapi::Pod& owned,
-                           const WorkloadRef& workload, base::WallTime since) {
-  if (auto refusal = rules.disruption().releases().whyNot(owned)) return std::move(refusal->why);
-  if (holdDeadline(rules, owned, since) <= since)
-    return "its spot node could disappear before the pod has stopped";
-  const auto is_unready = [](const auto& pod) { return !snapshot::countsAsReady(*pod); };
-  if (rules.workloads().isSuperseded(workload) && !hasReplacementUnderWay(rules, workload) &&
-      std::ranges::any_of(rules.workloads().podsOf(workload.key), is_unready))
-    return "the rollout of its Deployment is stuck";
-  return {};
-}
-
-// In a large drain, a held pod may have to wait while the leader releases the others.
-bool isLeaderReleasingPods(const MoveRules& rules) {
-  return std::ranges::any_of(rules.workloads().released(), [&](const auto& each) {
-    return snapshot::releaseOf(*each.second)->since > rules.snapshot().taken - kMaxWaitForRelease;
-  });
-}
-
-// Returns "" while waiting can still help.
-std::string whyHoldEnds(const MoveRules& rules, const kubeapi::PodPtr& pod,
-                        const WorkloadRef& workload, base::WallTime since) {
-  const base::WallTime now = rules.snapshot().taken;
-  if (const base::WallTime deadline = holdDeadline(rules, *pod, since); now >= deadline)
-    return "no new pod was ready by the deadline, " + base::formatTime(deadline);
-  if (hasReplacementUnderWay(rules, workload)) return {};
-  // The leader should give a refused pod back first, but the drain must not depend on that.
-  const auto released = releasedPod(rules.workloads(), pod);
-  if (released ? isSurgePodRefused(rules, *released, 2 * kMaxWaitForCreation)
-               : hasLeaderGivenUp(rules, *pod))
-    return "no new pod was created, perhaps because of a quota";
-  if (released || now < since + kMaxWaitForRelease || isLeaderReleasingPods(rules)) return {};
-  return "the scheduler has not started a new pod";
-}
-
-bool needsRelease(const MoveRules& rules, const kubeapi::PodPtr& pod) {
-  if (!rules.hasOptedIn(*pod) || rules.disruption().releases().whyNot(*pod)) return false;
-  const Workloads& workloads = rules.workloads();
-  const WorkloadRef workload = workloads.refOf(*pod);
-  const auto pods = workloads.podsOf(workload.key);
-  const auto is_starting = [&](const auto& each) {
-    return isStarting(*each, rules.snapshot().taken) && each->status.restarts == 0;
-  };
-  if (pods.size() != workloads.desiredReplicas(workload) ||
-      std::ranges::any_of(pods, is_starting) || workloads.released().contains(workload.key))
-    return false;
-  // Unlike a move, a hold cannot wait for a stuck replica or for minReadySeconds.
-  const auto reason = workloads.whyStays(*pod);
-  return (!reason || reason->cause == planning::Cause::kNotReady) &&
-         isLastServingPod(rules, pod, workload);
-}
-
-}  // namespace
-
-// A pod that is still held when its spot node disappears would lose its graceful stop.
-base::WallTime holdDeadline(const MoveRules& rules, const kubeapi::Pod& pod, base::WallTime since) {
-  const base::WallTime deadline =
-      since + rules.config().start_first.hold_timeout.value_or(kDefaultHoldTimeout);
-  const kubeapi::NodePtr node = rules.node(pod.spec.node_name);
-  const auto notice = conventions::spotNoticeOf(*node);
-  if (!notice) return deadline;
-  if (*notice < std::chrono::minutes(1)) return since;
-  // Karpenter deletes the Node at the notice, and evicts some of its pods only later.
-  const base::WallTime noticed = std::min(since, node->meta.deletion_time.value_or(since));
-  const std::chrono::seconds grace(
-      std::clamp<std::int64_t>(pod.spec.termination_grace_seconds, 0, notice->count()));
-  return std::min<base::WallTime>(deadline, noticed + *notice - grace - kSpotMargin);
-}
-
-bool keepsServing(const kubeapi::Pod& pod, const kubeapi::Node* node) {
-  return isServing(pod, node) && !isCordonedOrDraining(*node);
+// A leader of version 0.4 gives up a hold by pausing the pod's releases until exactly its deadline.
+HoldFailure recordedFailure(const MoveRules& rules, const kubeapi::Pod& pod,
+                            const EvictionAttempts& hold) {
+  const auto deadline =
+      std::chrono::floor<std::chrono::seconds>(holdDeadline(rules, pod, hold.held_since));
+  return snapshot::noReleaseBefore(pod) == deadline ? HoldFailure::kNotCreated : hold.failure;
 }
 
 EvictionVerdict reviewEviction(const MoveRules& rules, const kubeapi::PodPtr& pod,
                                const std::optional<EvictionAttempts>& earlier) {
-  using enum EvictionVerdict::Result;
   const kubeapi::NodePtr node = rules.node(pod->spec.node_name);
-  if (!rules.config().start_first.enabled || !rules.hasOptedIn(*pod) || !snapshot::isActive(*pod) ||
-      node == nullptr || !isCordonedOrDraining(*node))
+  const kubeapi::Pod owned = beforeRelease(*pod);
+  if (!rules.config().start_first.enabled || !rules.isSelectedForHolds(*pod) ||
+      !snapshot::isActive(*pod) || node == nullptr || !isCordonedOrDraining(*node) ||
+      !planning::isOfDeployment(owned))
     return {};
-  const std::optional<ReleasedPod> released = releasedPod(rules.workloads(), pod);
-  const kubeapi::Pod& owned = released ? released->owned : *pod;
-  if (!planning::isOfDeployment(owned)) return {};
   const WorkloadRef workload = rules.workloads().refOf(owned);
   if (rules.workloads().desiredReplicas(workload).value_or(0) == 0) return {};
 
   const base::WallTime now = rules.snapshot().taken;
   EvictionAttempts attempts = earlier.value_or(EvictionAttempts());
-  const bool continues_hold =
-      attempts.holds == kMaxHolds || (attempts.holds > 0 && (released || attempts.areOngoing(now)));
-  attempts.last = now;
+  const Remainder remainder = remainderWithout(rules, pod, workload);
   // A budget protects the pod without a deadline, so the leader only has to learn of the drain.
   const bool is_blocked = !rules.disruption().evictions().dryRun(*pod).refusal.empty();
-  const auto allow = [&](EvictionVerdict::Result result, std::string why) -> EvictionVerdict {
-    if (is_blocked) return {kAllowed, {}, attempts};
-    return {result, std::move(why), earlier ? std::optional(attempts) : std::nullopt};
-  };
-  if ((is_blocked && !continues_hold) || !isLastServingPod(rules, pod, workload))
-    return allow(kAllowed, {});
+  EvictionVerdict verdict;
+  if (remainder != Remainder::kEnough && (!is_blocked || continuesHold(attempts, now)))
+    verdict = tryToHold(rules, pod, owned, attempts);
+  if (verdict.result == EvictionVerdict::Result::kHeld) return verdict;
 
-  const base::WallTime since = continues_hold ? attempts.held_since : now;
-  if (std::string why = whyUnprotected(rules, owned, workload, since); !why.empty())
-    return allow(kUnprotected, std::move(why));
-  if (continues_hold && !released && !earlier->areOngoing(now))
-    return allow(kTimedOut, "it was held twice, and the evictor did not retry within a minute");
-  if (std::string why = whyHoldEnds(rules, pod, workload, since); !why.empty())
-    return allow(kTimedOut, std::move(why));
-  return {kHeld,
-          fmt::format("Stowage holds this eviction until a new pod of {} is ready; keep retrying, "
-                      "at most until {}",
-                      workload.key, base::formatTime(holdDeadline(rules, *pod, since))),
-          EvictionAttempts{now, attempts.holds + (continues_hold ? 0 : 1), since}};
+  // The other results announce an outage.
+  if (is_blocked || remainder != Remainder::kNoReadyPod) verdict = {};
+  attempts.last = now;
+  if (earlier || (is_blocked && rules.hasOptedIn(*pod))) verdict.attempts = attempts;
+  return verdict;
+}
+
+EvictionVerdict explainOutage(const MoveRules& rules, const kubeapi::PodPtr& pod,
+                              const std::optional<EvictionAttempts>& earlier) {
+  using enum EvictionVerdict::Result;
+  const kubeapi::Pod owned = beforeRelease(*pod);
+  if (!planning::isOfDeployment(owned))
+    return {kUnprotected,
+            fmt::format("it belongs to {}, and only a Deployment can start a second pod",
+                        workloadKeyOf(owned))};
+  if (!isCordonedOrDraining(*rules.node(pod->spec.node_name)))
+    return {kUnprotected, "its node was neither cordoned nor tainted for removal"};
+  EvictionVerdict verdict = tryToHold(rules, pod, owned, earlier.value_or(EvictionAttempts()));
+  if (verdict.result != kHeld) return verdict;
+  return {kError,
+          "the API server did not reach the eviction webhook in time, or the webhook had an error"};
 }
 
 bool isHeld(const kubeapi::Pod& pod, base::WallTime now) {
   const auto attempts = currentAttempts(pod, now);
   return attempts && attempts->holds > 0 && attempts->areOngoing(now);
-}
-
-base::WallTime recordedDeadline(const MoveRules& rules, const kubeapi::Pod& pod) {
-  return std::chrono::floor<std::chrono::seconds>(
-      holdDeadline(rules, pod, recordedAttempts(pod)->held_since));
-}
-
-// A ReplicaSet retries a refused pod with a growing backoff, and the eviction of a released pod
-// does not wake it. Without the undo, the outage would be longer than without Stowage.
-std::optional<GiveBack> whyGiveUpHold(const MoveRules& rules, const ReleasedPod& released) {
-  if (!isSurgePodRefused(rules, released, kMaxWaitForCreation)) return std::nullopt;
-  return GiveBack{"no new pod was created, perhaps because of a quota",
-                  GiveBack::Cause::kHoldFailed};
-}
-
-std::vector<kubeapi::PodPtr> heldPodsToRelease(const MoveRules& rules) {
-  std::vector<kubeapi::PodPtr> found;
-  if (!rules.config().start_first.enabled) return found;
-  const base::WallTime now = rules.snapshot().taken;
-  for (const kubeapi::PodPtr& pod : rules.snapshot().objects.all<kubeapi::Pod>()) {
-    if (isHeld(*pod, now) && needsRelease(rules, pod) && now < recordedDeadline(rules, *pod) &&
-        !hasLeaderGivenUp(rules, *pod))
-      found.push_back(pod);
-  }
-  std::ranges::stable_sort(found, {},
-                           [](const auto& pod) { return recordedAttempts(*pod)->held_since; });
-  return found;
 }
 
 }  // namespace stowage::drains

@@ -1,7 +1,7 @@
 // The rules of the eviction webhook. It holds the eviction of a Deployment's last ready pod until a
-// new pod is ready, and allows all other evictions.
+// new pod is available, and allows all other evictions.
 //
-//   evictor ──► reviewEviction() ── annotation ──► heldPodsToRelease() ──► a surge pod starts
+//   evictor ──► reviewEviction() ── annotation ──► HoldController ──► a surge pod starts
 //      ▲──── 429 ────┘ on any replica                on the leader
 //
 // The rules use only cached objects and keep no list of allowed evictions, so that all replicas
@@ -32,25 +32,35 @@ struct EvictionVerdict {
   std::optional<EvictionAttempts> attempts = {};  // If set, the caller must record them.
 };
 
+// This message usually means that there is no leader.
+inline constexpr const char* kNotReleased = "the scheduler has not started a new pod";
+
 // The snapshot needs only the pod's Deployment, its pods and their nodes, the objects that
 // refer to them, and the cluster's most recently released pod. `earlier` has the attempts before
 // this one.
 EvictionVerdict reviewEviction(const MoveRules& rules, const kubeapi::PodPtr& pod,
                                const std::optional<EvictionAttempts>& earlier);
 
-// Returns when a hold that began at `since` ends at the latest. The pod's node must be in the
-// snapshot.
-base::WallTime holdDeadline(const MoveRules& rules, const kubeapi::Pod& pod, base::WallTime since);
+// Says why the last serving pod of a workload was evicted. The snapshot has the pod as it was
+// before.
+EvictionVerdict explainOutage(const MoveRules& rules, const kubeapi::PodPtr& pod,
+                              const std::optional<EvictionAttempts>& earlier);
 
+kubeapi::Pod beforeRelease(const kubeapi::Pod& pod);
+// Returns how many more pods the pod's ReplicaSet has than it wants.
+std::ptrdiff_t surplusOf(const MoveRules& rules, const kubeapi::Pod& pod);
+
+// Returns whether the pod is ready on a ready node.
+bool isServing(const kubeapi::Pod& pod, const kubeapi::Node* node);
+// Includes released pods, and leaves out those that a ReplicaSet is about to delete.
+std::vector<kubeapi::PodPtr> servingPodsOf(const MoveRules& rules, const WorkloadRef& workload);
 // Returns whether the pod is ready on a ready node, and no drain is about to evict it.
 bool keepsServing(const kubeapi::Pod& pod, const kubeapi::Node* node);
 
 // Returns whether the webhook has held the pod, and its evictor is still retrying.
 bool isHeld(const kubeapi::Pod& pod, base::WallTime now);
-// These two apply only to held pods whose node exists.
-base::WallTime recordedDeadline(const MoveRules& rules, const kubeapi::Pod& pod);
-std::optional<GiveBack> whyGiveUpHold(const MoveRules& rules, const ReleasedPod& released);
-// Returns the held pods for which no replacement is starting.
-std::vector<kubeapi::PodPtr> heldPodsToRelease(const MoveRules& rules);
+// The pod's node must be in the snapshot.
+HoldFailure recordedFailure(const MoveRules& rules, const kubeapi::Pod& pod,
+                            const EvictionAttempts& hold);
 
 }  // namespace stowage::drains

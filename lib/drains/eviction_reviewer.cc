@@ -1,39 +1,167 @@
 #include "drains/eviction_reviewer.h"
 
-namespace stowage::drains {
+#include <algorithm>
+#include <utility>
 
-base::Counter& holdsCounter(base::MetricSink& metrics) {
-  return metrics.counter("stowage_eviction_webhook_holds_total",
-                         "Evictions that were held, without their retries.", {});
+#include "conventions/spot_notice.h"
+#include "drains/drain_signs.h"
+#include "drains/surge_health.h"
+
+namespace stowage::drains {
+namespace {
+
+base::Counter& outageCounter(base::MetricSink& metrics, const char* cause) {
+  return metrics.counter(
+      "stowage_eviction_webhook_outages_total",
+      "Evictions that took the last ready pod of a workload, as the leader saw them. The cause is "
+      "timed_out, unprotected or error, which includes calls that never arrived.",
+      {{"cause", cause}});
+}
+
+int holdsOf(const kubeapi::Pod& pod) {
+  return recordedAttempts(pod).value_or(EvictionAttempts()).holds;
+}
+
+}  // namespace
+
+HoldMetrics::HoldMetrics(base::MetricSink& metrics)
+    : holds(metrics.counter("stowage_eviction_webhook_holds_total",
+                            "Evictions that were held, without their retries.", {})),
+      timed_out(outageCounter(metrics, "timed_out")),
+      unprotected(outageCounter(metrics, "unprotected")),
+      error(outageCounter(metrics, "error")) {}
+
+// What the caches say about one replica.
+struct EvictionReviewer::Facts {
+  Facts(const WebhookView& view, const kubeapi::PodPtr& pod, const config::SchedulerConfig& config)
+      : objects(view.snapshotFor(pod)),
+        rules(objects, config, no_moves),
+        workload(rules.workloads().refOf(beforeRelease(*pod))),
+        siblings(servingPodsOf(rules, workload)),
+        is_selected_and_serves(std::erase(siblings, pod) > 0 && rules.isSelectedForHolds(*pod)) {}
+
+  const snapshot::Snapshot objects;
+  const rebalancing::History no_moves{};
+  const MoveRules rules;
+  const WorkloadRef workload;
+  std::vector<kubeapi::PodPtr> siblings;  // The other pods that serve.
+  const bool is_selected_and_serves;
+};
+
+bool EvictionReviewer::awaitsPlace(const kubeapi::PodPtr& pod,
+                                   const config::SchedulerConfig& config) const {
+  if (!isReplica(*pod)) return false;
+  const Facts facts(view_, pod, config);
+  const auto was_tried = [&](const kubeapi::PodPtr& each) {
+    return each != pod && !each->meta.deletion_time &&
+           replicaSetOfPod(facts.rules, *each) == replicaSetOfPod(facts.rules, *pod) &&
+           (!each->spec.node_name.empty() ||
+            kubeapi::findCondition(each->status.conditions, "PodScheduled") != nullptr);
+  };
+  return reviewEviction(facts.rules, pod, recorder_.attemptsOf(*pod)).result ==
+             EvictionVerdict::Result::kHeld &&
+         std::ranges::none_of(replacementsUnderWay(facts.rules, facts.workload), was_tried);
+}
+
+// Returns "" if a pod that needs no hold can be evicted now.
+std::string EvictionReviewer::whySpareWaits(const Facts& facts, const kubeapi::Pod& pod) {
+  const Symbol& node = pod.spec.node_name;
+  if (!facts.is_selected_and_serves || snapshot::releaseOf(pod) ||
+      conventions::spotNoticeOf(*facts.rules.node(node)))
+    return {};
+  const auto stays = [&](const auto& each) { return !view_.isClosed(each->spec.node_name); };
+  if (std::ranges::any_of(facts.siblings, stays)) {
+    const auto awaits_place = [&](const auto& each) {
+      return awaitsPlace(each, facts.rules.config());
+    };
+    return delays_.mustWait(node, awaits_place)
+               ? "capacity is short and the last replicas of other workloads need it first"
+               : "";
+  }
+  // While the watches are behind, another drain may already have evicted the pod that seems to
+  // stay.
+  const auto is_elsewhere = [&](const auto& each) { return each->spec.node_name != node; };
+  return planning::isOfDeployment(pod) && view_.hasUnseenCordon(node) &&
+                 std::ranges::any_of(facts.siblings, is_elsewhere)
+             ? "it does not know yet whether another replica still serves"
+             : "";
 }
 
 EvictionVerdict EvictionReviewer::review(const kubeapi::PodPtr& pod,
                                          const config::SchedulerConfig& config) {
   using enum EvictionVerdict::Result;
-  if (!view_.isClosed(pod->spec.node_name)) return {};
-  const snapshot::Snapshot snapshot = view_.snapshotFor(pod);
-  const rebalancing::History no_moves;
-  const MoveRules rules(snapshot, config, no_moves);
-  const auto earlier = recorder_.attemptsOf(*pod);
-  EvictionVerdict verdict = reviewEviction(rules, pod, earlier);
+  if (!config.start_first.enabled || !isReplica(*pod)) return {};
+  // kubectl drain evicts right after its cordon, which the watch may not have shown yet.
+  const Symbol& node = pod->spec.node_name;
+  if (!view_.isClosed(node) && Facts(view_, pod, config).is_selected_and_serves)
+    view_.refresh(node, {});
+  if (!view_.isClosed(node)) return {};
+  if (view_.hasUnseenCordon(node)) refreshNodesOfSiblings(pod, config);
+
+  const Facts facts(view_, pod, config);
+  EvictionVerdict verdict = reviewEviction(facts.rules, pod, recorder_.attemptsOf(*pod));
   if (verdict.attempts) {
-    if (const base::Status recorded = recorder_.record(pod, *verdict.attempts); !recorded.ok()) {
-      verdict = {kError, "the scheduler cannot annotate the pod: " + recorded.message()};
-    } else if (verdict.attempts->holds > (earlier ? earlier->holds : 0)) {
-      holds_.increment();
-    }
+    if (const base::Status recorded = recorder_.record(pod, *verdict.attempts); !recorded.ok())
+      return {kError, "the scheduler cannot annotate the pod: " + recorded.message()};
+  } else if (verdict.result == kAllowed) {
+    if (const std::string why = whySpareWaits(facts, *pod); !why.empty())
+      return {kHeld,
+              "Stowage delays this eviction for a few seconds, because " + why + "; keep retrying"};
   }
-  if (verdict.result == kHeld || verdict.result == kAllowed) return verdict;
-  const kubeapi::ObjectMeta& meta = pod->meta;
+  return verdict;
+}
+
+// A whole pool may have been cordoned. This reads nodes until one with a sibling is really open.
+void EvictionReviewer::refreshNodesOfSiblings(const kubeapi::PodPtr& pod,
+                                              const config::SchedulerConfig& config) {
+  constexpr int kMaxReads = 5;
+  for (int reads = 0; reads < kMaxReads; ++reads) {
+    const Facts facts(view_, pod, config);
+    const auto open = std::ranges::find_if(
+        facts.siblings, [&](const auto& each) { return !view_.isClosed(each->spec.node_name); });
+    if (open == facts.siblings.end()) return;
+    view_.refresh((*open)->spec.node_name, kBurst);
+    if (!view_.isClosed((*open)->spec.node_name)) return;
+  }
+}
+
+void EvictionReviewer::recordNotHeld(const kubeapi::Pod& pod, const std::string& why) {
+  const kubeapi::ObjectMeta& meta = pod.meta;
   events_.record({true,
                   "NotHeld",
                   "Rebalancing",
-                  "Its eviction does not wait for a new pod: " + verdict.message,
+                  "Its eviction does not wait for a new pod: " + why,
                   {meta.ns, meta.name, meta.uid},
                   std::nullopt,
                   meta.resource_version,
                   rebalancing::kRebalancer});
-  return verdict;
+}
+
+void EvictionReviewer::report(const kubeapi::Pod& pod, const EvictionVerdict& verdict) {
+  if (!view_.isClosed(pod.spec.node_name)) return;
+  if (verdict.result == EvictionVerdict::Result::kError || verdict.message == kNotReleased)
+    recordNotHeld(pod, verdict.message);
+}
+
+void EvictionReviewer::observe(const kubeapi::PodPtr& before, const kubeapi::Pod& after,
+                               const config::SchedulerConfig& config) {
+  using enum EvictionVerdict::Result;
+  if (holdsOf(after) > holdsOf(*before)) metrics_.holds.increment();
+  if (before->meta.deletion_time || !after.meta.deletion_time || !evictionTimeOf(after) ||
+      !isReplica(*before) || !config.start_first.enabled)
+    return;
+  const Facts facts(view_, before, config);
+  if (!facts.is_selected_and_serves || !facts.siblings.empty()) return;
+  const EvictionVerdict verdict = explainOutage(facts.rules, before, recorder_.attemptsOf(*before));
+  if (verdict.result == kTimedOut) metrics_.timed_out.increment();
+  if (verdict.result == kUnprotected) metrics_.unprotected.increment();
+  if (verdict.result == kError) metrics_.error.increment();
+  recordNotHeld(*before, verdict.message);
+}
+
+void EvictionReviewer::forgetEndedDrains(const config::SchedulerConfig& config) {
+  delays_.forgetOpenNodes();
+  if (!config.start_first.enabled) recorder_.clear();
 }
 
 }  // namespace stowage::drains

@@ -1,13 +1,24 @@
 // EvictionReviewer is one replica of the eviction webhook, without HTTP. It applies the rules of
-// eviction_holds.h to its caches, and records the attempts. Thread safe. Its arguments outlive it.
+// eviction_holds.h to its caches, and records the attempts. On the leader it also reports outages
+// from the watch of the pods, which shows them even if the webhook was never called. Thread safe.
+// Its arguments outlive it.
 #pragma once
 
 #include "drains/attempt_recorder.h"
 #include "drains/eviction_holds.h"
+#include "drains/spare_delays.h"
 
 namespace stowage::drains {
 
-base::Counter& holdsCounter(base::MetricSink& metrics);
+struct HoldMetrics {
+  explicit HoldMetrics(base::MetricSink& metrics);
+
+  base::Counter& holds;
+  // These count outages by their cause.
+  base::Counter& timed_out;
+  base::Counter& unprotected;
+  base::Counter& error;
+};
 
 class EvictionReviewer {
  public:
@@ -15,18 +26,35 @@ class EvictionReviewer {
                    base::MetricSink& metrics)
       : view_(cluster, clock),
         recorder_(cluster, view_, clock),
+        delays_(cluster, view_, clock),
         events_(events),
-        holds_(holdsCounter(metrics)) {}
+        metrics_(metrics) {}
 
+  // The API server asks twice about each eviction, so this reports nothing.
   EvictionVerdict review(const kubeapi::PodPtr& pod, const config::SchedulerConfig& config);
-  // The owner must run the recorder.
+  // Records the event NotHeld if the leader cannot know the verdict's cause, or may not exist.
+  void report(const kubeapi::Pod& pod, const EvictionVerdict& verdict);
+  // The leader calls this for each update of a pod, when its cache shows the update.
+  void observe(const kubeapi::PodPtr& before, const kubeapi::Pod& after,
+               const config::SchedulerConfig& config);
+
+  // The owner must run the recorder, and call forgetEndedDrains() every second.
   AttemptRecorder& recorder() { return recorder_; }
+  void forgetEndedDrains(const config::SchedulerConfig& config);
 
  private:
+  struct Facts;
+  void refreshNodesOfSiblings(const kubeapi::PodPtr& pod, const config::SchedulerConfig& config);
+  std::string whySpareWaits(const Facts& facts, const kubeapi::Pod& pod);
+  [[nodiscard]] bool awaitsPlace(const kubeapi::PodPtr& pod,
+                                 const config::SchedulerConfig& config) const;
+  void recordNotHeld(const kubeapi::Pod& pod, const std::string& why);
+
   WebhookView view_;
   AttemptRecorder recorder_;
+  SpareDelays delays_;
   scheduling::EventSink& events_;
-  base::Counter& holds_;
+  HoldMetrics metrics_;
 };
 
 }  // namespace stowage::drains

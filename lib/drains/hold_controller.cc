@@ -1,16 +1,95 @@
 #include "drains/hold_controller.h"
 
+#include <algorithm>
+#include <set>
+#include <utility>
+
 #include "drains/eviction_holds.h"
 #include "drains/release_roles.h"
 #include "drains/surge_capacity.h"
+#include "drains/surge_health.h"
 
 namespace stowage::drains {
+namespace {
+
+// A surge pod needs one of its own if its node is drained while the pod that it replaced is still
+// there.
+bool awaitsSurgePod(const Workloads& workloads, const WorkloadRef& workload) {
+  const auto [begin, end] = workloads.released().equal_range(workload.key);
+  return std::any_of(begin, end, [&](const auto& each) {
+    return !releasedPod(workloads, each.second)->is_replaced;
+  });
+}
+
+bool needsRelease(const MoveRules& rules, const kubeapi::PodPtr& pod) {
+  const base::WallTime now = rules.snapshot().taken;
+  if (!isHeld(*pod, now) || !rules.isSelectedForHolds(*pod) || rules.whyNotHeld(*pod)) return false;
+  const Workloads& workloads = rules.workloads();
+  const WorkloadRef workload = workloads.refOf(*pod);
+  const std::vector<kubeapi::PodPtr> serving = servingPodsOf(rules, workload);
+  const auto stays = [&](const auto& each) {
+    return keepsServing(*each, rules.node(each->spec.node_name).get());
+  };
+  if (std::ranges::count(serving, pod) == 0 || std::ranges::any_of(serving, stays) ||
+      awaitsSurgePod(workloads, workload))
+    return false;
+
+  const EvictionAttempts hold = *recordedAttempts(*pod);
+  if (recordedFailure(rules, *pod, hold) != HoldFailure::kNone ||
+      now >=
+          hold.held_since + rules.config().start_first.hold_timeout.value_or(kDefaultHoldTimeout))
+    return false;
+  // The pods of another revision do not count, because a rollout may never succeed.
+  const auto replaces_it = [&](const auto& each) {
+    return isStarting(*each, now) && each->status.restarts == 0 &&
+           replicaSetOfPod(rules, *each) == replicaSetOfPod(rules, *pod);
+  };
+  if (surplusOf(rules, *pod) != 0 ||
+      std::ranges::any_of(workloads.podsOf(workload.key), replaces_it))
+    return false;
+  // Unlike a move, a hold cannot wait for a stuck replica or for the end of a rollout.
+  const auto reason = workloads.whyStays(*pod);
+  return workloads.desiredReplicas(workload) > 0U &&
+         (!reason || reason->cause == planning::Cause::kNotReady ||
+          reason->cause == planning::Cause::kRollout);
+}
+
+// Returns one pod of each Deployment, the oldest hold first.
+std::vector<kubeapi::PodPtr> heldPodsToRelease(const MoveRules& rules) {
+  std::vector<kubeapi::PodPtr> found;
+  if (!rules.config().start_first.enabled) return found;
+  for (const kubeapi::PodPtr& pod : rules.snapshot().objects.all<kubeapi::Pod>()) {
+    if (needsRelease(rules, pod)) found.push_back(pod);
+  }
+  std::ranges::sort(found, {}, [](const auto& pod) {
+    return std::pair(recordedAttempts(*pod)->held_since, pod->meta.uid.view());
+  });
+  std::set<std::string> workloads;
+  std::erase_if(found,
+                [&](const auto& pod) { return !workloads.insert(workloadKeyOf(*pod)).second; });
+  return found;
+}
+
+// If a pending pod took the capacity of a crashing surge pod, a fresh pod would not start at all.
+// The answer is kept once it is recorded, because it costs a simulation.
+bool wouldLoseItsPlace(const MoveRules& rules, const ReleasedPod& released) {
+  return recordedAttempts(*released.pod)->failure == HoldFailure::kCrashed ||
+         !surgePodsInTheWay(rules, {}, {&released.surge, 1}).empty();
+}
+
+}  // namespace
 
 HoldController::Progress HoldController::release(const MoveRules& rules) {
   Progress progress;
   SurgeCapacity capacity(rules, signs_);
-  for (const kubeapi::PodPtr& pod : heldPodsToRelease(rules)) {
-    if (releaser_.sent().contains(pod->meta.uid)) continue;
+  std::vector<kubeapi::PodPtr> pods = heldPodsToRelease(rules);
+  // A write without an answer ends the step, so it must not come first again.
+  std::ranges::stable_sort(pods, {}, [&](const auto& pod) {
+    const auto sent = releaser_.sent().find(pod->meta.uid);
+    return sent == releaser_.sent().end() ? base::SteadyTime::min() : sent->second.at;
+  });
+  for (const kubeapi::PodPtr& pod : pods) {
+    if (releaser_.awaitsRelease(*pod)) continue;
     progress.has_work = true;
     if (!releaser_.mayWrite()) break;
     if (const std::string* message = releaser_.refusalOf(*pod)) {
@@ -24,13 +103,18 @@ HoldController::Progress HoldController::release(const MoveRules& rules) {
   return progress;
 }
 
+// A ReplicaSet retries a refused pod with a growing backoff, and so does a kubelet with a crashing
+// one. After the undo, the eviction leads to a fresh pod at once, as it does without Stowage.
 void HoldController::review(const MoveRules& rules, const ReleasedPod& released) {
-  if (const auto reason = whyReleaseEnds(rules, released)) {
-    releaser_.review(rules, released, reason);
-    return;
+  std::optional<GiveBack> reason = whyReleaseEnds(rules, released);
+  const HoldFailure failure =
+      reason ? HoldFailure::kNone : failureOfSurge(rules, released, kMaxWaitForCreation);
+  if (failure == HoldFailure::kCrashed && wouldLoseItsPlace(rules, released)) {
+    releaser_.endHold(*released.pod, failure);
+  } else if (failure != HoldFailure::kNone) {
+    reason = GiveBack{describe(failure)};
   }
-  releaser_.review(rules, released, whyGiveUpHold(rules, released),
-                   recordedDeadline(rules, *released.pod));
+  releaser_.review(rules, released, reason, {.failure = failure});
 }
 
 }  // namespace stowage::drains

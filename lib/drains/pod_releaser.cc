@@ -36,15 +36,7 @@ bool mayBeEvictedNow(const MoveRules& rules, const ReleasedPod& released) {
 
 // After an undo, the ReplicaSet still has to read the deletion cost.
 bool hasTooManyPods(const MoveRules& rules, const kubeapi::Pod& pod) {
-  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
-  if (owner == nullptr) return false;
-  const auto& sets = rules.snapshot().controllers.of(snapshot::ControllerKind::kReplicaSet);
-  const auto set = sets.objects.find(pod.meta.ns, owner->name);
-  const auto is_sibling = [&](const kubeapi::PodPtr& other) {
-    return kubeapi::controllerOf(other->meta)->name == owner->name;
-  };
-  return set == nullptr ||
-         std::ranges::count_if(rules.workloadOf(pod), is_sibling) > set->replicas.value_or(0);
+  return kubeapi::controllerOf(pod.meta) != nullptr && surplusOf(rules, pod) > 0;
 }
 
 const char* releaseReason(const kubeapi::Pod& pod, const DrainSigns& signs, base::WallTime now) {
@@ -80,6 +72,12 @@ void PodReleaser::reportRefusal(const kubeapi::Pod& pod, const planning::Release
   if (last != reported_.end() && last->second.first == refusal.cause) return;
   reported_[pod.meta.uid] = {refusal.cause, now_};
   context_.reporter.notReleased(pod, planning::causeName(refusal.cause), refusal.why);
+}
+
+bool PodReleaser::awaitsRelease(const kubeapi::Pod& pod) const {
+  const auto sent = sent_.find(pod.meta.uid);
+  return sent != sent_.end() &&
+         (sent->second.was_answered || context_.clock.now() < sent->second.at + kReleaseRetry);
 }
 
 const std::string* PodReleaser::refusalOf(const kubeapi::Pod& pod) const {
@@ -128,7 +126,7 @@ bool PodReleaser::release(const MoveRules& rules, const kubeapi::PodPtr& pod,
   reportFailure(*pod, result);
   if (result.outcome != kDone && result.outcome != kUnknown) return false;
   last_release_ = now_;
-  sent_[pod->meta.uid] = {pod, context_.clock.now()};
+  sent_[pod->meta.uid] = {pod, context_.clock.now(), result.outcome == kDone};
   if (result.outcome == kDone) {
     context_.reporter.released(
         *pod, kForDrain,
@@ -175,12 +173,13 @@ std::optional<Obstacle> PodReleaser::prepareUndo(const MoveRules& rules,
 
 std::optional<Obstacle> PodReleaser::giveBack(const MoveRules& rules, const ReleasedPod& released,
                                               const GiveBack& reason, base::Duration waited,
-                                              std::optional<base::WallTime> no_release_before) {
+                                              const UndoRecord& record) {
   const kubeapi::Pod& pod = *released.pod;
   if (const std::string* refusal = refusalOf(pod)) return Obstacle{*refusal};
   if (auto obstacle = prepareUndo(rules, released, reason, waited)) return obstacle;
-  const EvictionResult result =
-      patch(pod, snapshot::giveBackPatch(pod, released.release, no_release_before));
+  const EvictionResult result = patch(
+      pod, withHoldFailure(snapshot::giveBackPatch(pod, released.release, record.no_release_before),
+                           pod, record.failure));
   reportFailure(pod, result);
   if (result.outcome != EvictionResult::Outcome::kDone)
     return Obstacle{.why = result.message, .is_temporary = refusalOf(pod) == nullptr};
@@ -190,21 +189,26 @@ std::optional<Obstacle> PodReleaser::giveBack(const MoveRules& rules, const Rele
 
 PodReleaser::Undo PodReleaser::review(const MoveRules& rules, const ReleasedPod& released,
                                       const std::optional<GiveBack>& reason,
-                                      std::optional<base::WallTime> no_release_before) {
+                                      const UndoRecord& record) {
   Plan::Released& status = reviewed_.emplace_back(statusOf(rules, released));
   const Symbol& uid = released.pod->meta.uid;
-  if (!reason) {
+  if (!reason || mustKeepSurgePod(rules, released)) {
     undo_since_.erase(uid);
     return Undo::kKept;
   }
   const base::Duration waited = now_ - undo_since_.try_emplace(uid, now_).first->second;
-  const auto obstacle = giveBack(rules, released, *reason, waited, no_release_before);
+  const auto obstacle = giveBack(rules, released, *reason, waited, record);
   if (obstacle && !obstacle->is_temporary) {
     status.message = "it cannot be given back: " + obstacle->why;
     return Undo::kKept;
   }
   status.message = "to be given back: " + reason->why;
   return obstacle ? Undo::kWaiting : Undo::kDone;
+}
+
+void PodReleaser::endHold(const kubeapi::Pod& pod, HoldFailure failure) {
+  std::optional<EvictionAttempts> attempts = recordedAttempts(pod);
+  if (attempts && std::exchange(attempts->failure, failure) != failure) reportFailure(pod, patch(pod, attemptsPatch(pod, attempts)));
 }
 
 bool PodReleaser::isOverdue(const kubeapi::Pod& pod) const {

@@ -9,9 +9,16 @@
 
 #include "drains/drain_signs.h"
 #include "drains/durations.h"
+#include "drains/eviction_attempts.h"
 #include "drains/vocabulary.h"
 
 namespace stowage::drains {
+
+// What an undo writes onto the pod.
+struct UndoRecord {
+  std::optional<base::WallTime> no_release_before = {};
+  HoldFailure failure = HoldFailure::kNone;
+};
 
 class PodReleaser {
  public:
@@ -23,14 +30,15 @@ class PodReleaser {
 
   // Returns true if the API server may have applied the release.
   bool release(const MoveRules& rules, const kubeapi::PodPtr& pod, const DrainSigns& signs);
+  // Tells the webhook to allow the eviction, although the pod stays released.
+  void endHold(const kubeapi::Pod& pod, HoldFailure failure);
   // Records the event NotReleased, unless the pod has recently had it for the same cause.
   void reportRefusal(const kubeapi::Pod& pod, const planning::ReleaseRefusal& refusal);
 
   enum class Undo : std::uint8_t { kKept, kWaiting, kDone };
   // Gives the pod back if there is a reason. Call this for each released pod in each step.
   Undo review(const MoveRules& rules, const ReleasedPod& released,
-              const std::optional<GiveBack>& reason,
-              std::optional<base::WallTime> no_release_before = {});
+              const std::optional<GiveBack>& reason, const UndoRecord& record = {});
   [[nodiscard]] bool isOverdue(const kubeapi::Pod& pod) const;
   // Returns the status of the pods that were reviewed in this step.
   [[nodiscard]] const std::vector<Plan::Released>& reviewed() const { return reviewed_; }
@@ -43,7 +51,11 @@ class PodReleaser {
   struct SentRelease {
     kubeapi::PodPtr pod;
     base::SteadyTime at;
+    bool was_answered = false;
   };
+  // Returns false if the pod's release was not sent, or should be sent again. A repetition is safe,
+  // because the patch applies to only one version of the pod.
+  [[nodiscard]] bool awaitsRelease(const kubeapi::Pod& pod) const;
   [[nodiscard]] const std::map<Symbol, SentRelease>& sent() const { return sent_; }
   // Returns the API server's message if it has recently refused a patch of the pod, or null.
   [[nodiscard]] const std::string* refusalOf(const kubeapi::Pod& pod) const;
@@ -63,7 +75,7 @@ class PodReleaser {
   // Returns what the undo waits for, or nullopt if the pod was given back.
   std::optional<Obstacle> giveBack(const MoveRules& rules, const ReleasedPod& released,
                                    const GiveBack& reason, base::Duration waited,
-                                   std::optional<base::WallTime> no_release_before);
+                                   const UndoRecord& record);
 
   DrainContext& context_;
   base::WallTime now_{};

@@ -27,6 +27,9 @@ struct ClassifiedPod : ReleasedPod {
 
 // Extends rebalancing::whyGiveBack() by the end of a drain.
 std::optional<GiveBack> whyReleaseEnds(const MoveRules& rules, const ReleasedPod& released);
+// Overrides every reason for an undo. The status of a pod on a lost node still says Ready, so the
+// ReplicaSet would delete a good surge pod and keep the dead one.
+bool mustKeepSurgePod(const MoveRules& rules, const ReleasedPod& released);
 
 // Returns a text to append if a required topology spread counts the pod after its release, or "".
 std::string spreadWarningFor(const kubeapi::Pod& pod);

@@ -267,7 +267,7 @@ void SurgeController::review(const MoveRules& rules, const ClassifiedPod& releas
       now_ + pauseAfter(turn, reason->cause, rules.config().start_first);
   const bool pauses = next_turn > now_;
   const auto undo =
-      releaser_.review(rules, released, reason, pauses ? std::optional(next_turn) : std::nullopt);
+      releaser_.review(rules, released, reason, {pauses ? std::optional(next_turn) : std::nullopt});
   if (undo == PodReleaser::Undo::kKept) return;
   --(queue.of_drains > 0 && !released.is_replaced ? queue.of_drains : queue.of_cordons);
   if (undo == PodReleaser::Undo::kWaiting) return;

@@ -6,6 +6,7 @@
 
 #include "config/go_duration.h"
 #include "drains/durations.h"
+#include "drains/surge_health.h"
 
 namespace stowage::drains {
 namespace {
@@ -19,14 +20,6 @@ base::Duration startupProbeTime(const kubeapi::Pod& pod) {
   if (seconds == 0) return {};
   return std::min<std::chrono::seconds>(std::chrono::seconds(seconds), std::chrono::hours(24)) +
          kTimeBeforeProbes;
-}
-
-// Returns zero if it is unknown. A very long time means that the pod has been unready in between.
-base::Duration observedStartTime(const kubeapi::Pod& pod) {
-  const kubeapi::Condition* ready = kubeapi::findCondition(pod.status.conditions, "Ready");
-  if (ready == nullptr || !ready->last_transition_time || !pod.status.start_time) return {};
-  const base::Duration time = *ready->last_transition_time - *pod.status.start_time;
-  return time > kMaxContendedStart ? base::Duration() : std::max(time, base::Duration());
 }
 
 // The minimum doubles after each failure, so that an application that exceeds its allowance starts

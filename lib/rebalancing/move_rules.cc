@@ -142,6 +142,24 @@ bool MoveRules::hasOptedIn(const kubeapi::Pod& pod) const {
   return optsIn(conventions::rebalanceLabel(), pod);
 }
 
+// The chart's release policy has the same conditions.
+bool MoveRules::isSelectedForHolds(const kubeapi::Pod& pod) const {
+  const std::string_view name = pod.meta.ns.view();
+  if (name == "kube-system" || name == "kube-node-lease") return false;
+  if (hasOptedIn(pod)) return true;
+  const auto ns = snapshot_.objects.find<kubeapi::Namespace>({}, pod.meta.ns);
+  return config_.all_namespaces && ns != nullptr &&
+         ns->meta.labels.find(conventions::rebalanceLabel()) == nullptr &&
+         name != config_.leader_election.resource_namespace;
+}
+
+std::optional<planning::ReleaseRefusal> MoveRules::whyNotHeld(const kubeapi::Pod& pod) const {
+  kubeapi::Pod reduced = pod;
+  std::erase_if(reduced.spec.local_volumes,
+                [](const auto& volume) { return volume.socket_or_read_only; });
+  return disruption_.releases().whyNot(reduced);
+}
+
 std::string MoveRules::whyNotOptedIn(const kubeapi::Pod& pod) const {
   const auto ns = snapshot_.objects.find<kubeapi::Namespace>({}, pod.meta.ns);
   if (!config_.all_namespaces || ns == nullptr)

@@ -58,6 +58,10 @@ class MoveRules {
   [[nodiscard]] Symbol schedulerOf(const kubeapi::Pod& pod) const;
   [[nodiscard]] bool isOwnScheduler(const Symbol& name) const;
   [[nodiscard]] bool hasOptedIn(const kubeapi::Pod& pod) const;
+  // A held pod is evicted anyway, so these two allow more than hasOptedIn() and ReleaseRules: most
+  // system pods, and a hostPath that is read-only or a socket.
+  [[nodiscard]] bool isSelectedForHolds(const kubeapi::Pod& pod) const;
+  [[nodiscard]] std::optional<planning::ReleaseRefusal> whyNotHeld(const kubeapi::Pod& pod) const;
   // Explains why hasOptedIn() is false.
   [[nodiscard]] std::string whyNotOptedIn(const kubeapi::Pod& pod) const;
   // Returns whether a move should start the replacement first, provided that both pods fit.

@@ -54,7 +54,8 @@ kubeapi::WorkloadControllerPtr replicaSetOfPod(const MoveRules& rules, const kub
                     release ? release->replica_set.name : kubeapi::controllerOf(pod.meta)->name);
 }
 
-std::optional<GiveBack> whyGiveBack(const MoveRules& rules, const ReleasedPod& released) {
+std::optional<GiveBack> whyGiveBack(const MoveRules& rules, const ReleasedPod& released,
+                                    bool is_held) {
   const std::optional<std::size_t> before = released.release.replicas;
   if (const auto now = rules.workloads().desiredReplicas(released.workload); before && now > before)
     return GiveBack{fmt::format("its Deployment went from {} to {} replicas, and an autoscaler may "
@@ -62,9 +63,11 @@ std::optional<GiveBack> whyGiveBack(const MoveRules& rules, const ReleasedPod& r
                                 *before, *now),
                     GiveBack::Cause::kScaledUp};
   if (!rules.config().start_first.enabled) return GiveBack{"startFirst is off"};
-  if (!rules.hasOptedIn(*released.pod)) return GiveBack{rules.whyNotOptedIn(*released.pod)};
+  if (!(is_held ? rules.isSelectedForHolds(*released.pod) : rules.hasOptedIn(*released.pod)))
+    return GiveBack{rules.whyNotOptedIn(*released.pod)};
   // Rules whose objects cannot be read now were already checked when the pod was released.
-  if (auto refusal = rules.disruption().releases().whyNot(released.owned);
+  if (auto refusal = is_held ? rules.whyNotHeld(released.owned)
+                             : rules.disruption().releases().whyNot(released.owned);
       refusal && refusal->cause != ReleaseCause::kInputMissing)
     return GiveBack{std::move(refusal->why)};
   return std::nullopt;

@@ -39,14 +39,14 @@ struct GiveBack {
     kScaledUp,     // An autoscaler may be reacting to the extra pod.
     kTurnOver,     // Nothing has evicted the pod, or another pod needs its resources.
     kStartFailed,  // The surge pod has not become ready in time.
-    kHoldFailed,   // A held pod gets no surge pod, so its eviction need not wait.
   };
   std::string why;
   Cause cause = Cause::kNotNeeded;
 };
 // Returns why the pod must not stay released. The callers check the deadlines, because they must
 // not depend on the pod's annotation.
-std::optional<GiveBack> whyGiveBack(const MoveRules& rules, const ReleasedPod& released);
+std::optional<GiveBack> whyGiveBack(const MoveRules& rules, const ReleasedPod& released,
+                                    bool is_held = false);
 
 base::Duration releaseTimeout(const MoveRules& rules, const WorkloadRef& workload,
                               snapshot::Release::Purpose purpose);

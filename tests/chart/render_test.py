@@ -334,9 +334,10 @@ class EvictionWebhook(unittest.TestCase):
         self.assertEqual(container["lifecycle"], {"preStop": {"sleep": {"seconds": 5}}})
         self.assertIn({"ports": [{"port": 9443, "protocol": "TCP"}]}, kinds["NetworkPolicy"]["spec"]["ingress"])
 
-    def test_its_only_permission_is_for_the_self_test(self):
+    def test_its_only_permissions_are_for_the_self_test_and_for_nodeclaims(self):
         on, off = (chart.grants(chart.render(HELM, *WEBHOOK, f"--set=scheduler.evictionWebhook.enabled={each}"), "") for each in ("true", "false"))
-        self.assertEqual(on ^ off, {("", "pods/eviction", "stowage-webhook-self-test", "create")})
+        self.assertEqual(on ^ off, {("", "pods/eviction", "stowage-webhook-self-test", "create"),
+                                    ("karpenter.sh", "nodeclaims", "", "list"), ("karpenter.sh", "nodeclaims", "", "watch")})
 
     def test_the_values_of_an_older_chart_can_be_reused(self):
         self.assertEqual(chart.render(HELM, "--set=scheduler.evictionWebhook=null"), chart.render(HELM))

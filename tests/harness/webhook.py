@@ -58,7 +58,12 @@ class Webhook:
         """The API server connects to the external name of a Service, and still expects the Service's name in the certificate."""
         service = {"spec": {"type": "ExternalName", "externalName": "127.0.0.1"}}
         self.api.must("PATCH", f"/api/v1/namespaces/{self.namespace}/services/{self.name}", service, MERGE)
-        patch = [{"op": "replace", "path": "/webhooks/0/clientConfig/service/port", "value": port}]
+        self.replace("clientConfig/service/port", port)
+
+    def replace(self, field: str, value: int) -> None:
+        """Changes every entry of the configuration, which registers the webhook twice."""
+        entries = range(len(self.api.must("GET", self.path)["webhooks"]))
+        patch = [{"op": "replace", "path": f"/webhooks/{index}/{field}", "value": value} for index in entries]
         self.api.must("PATCH", self.path, patch, "application/json-patch+json")
 
     def works(self, namespace: str) -> bool:

@@ -88,6 +88,10 @@
   resources: [pods/eviction]
   resourceNames: [stowage-webhook-self-test]
   verbs: [create]
+# A hold lasts longer while Karpenter removes a node voluntarily.
+- apiGroups: [karpenter.sh]
+  resources: [nodeclaims]
+  verbs: [list, watch]
 {{- end }}
 {{- if get (dict "on" true "auto" ($config.hotNodes).enabled) $rbac.hotNodes }}
 # Finds hot nodes.

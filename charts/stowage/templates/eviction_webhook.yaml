@@ -77,14 +77,16 @@ metadata:
     cert-manager.io/inject-ca-from: {{ printf "%s/%s" $namespace $name | quote }}
     {{- end }}
 webhooks:
-- name: evictions.stowage.dev
+# The API server does not repeat a lost call. It calls both entries at the same time, and one refusal holds the eviction.
+{{- range $entry := list (list "evictions" "/evictions") (list "backup.evictions" "/evictions/backup") }}
+- name: {{ first $entry }}.stowage.dev
   admissionReviewVersions: [v1]
   # If no replica answers, evictions work as they do without Stowage.
   failurePolicy: Ignore
   timeoutSeconds: 2
   sideEffects: NoneOnDryRun
   clientConfig:
-    service: {name: {{ $name | quote }}, namespace: {{ $namespace | quote }}, path: /evictions, port: 443}
+    service: {name: {{ $name | quote }}, namespace: {{ $namespace | quote }}, path: {{ last $entry }}, port: 443}
     {{- with $bundle }}
     caBundle: {{ b64enc . }}
     {{- end }}
@@ -92,7 +94,7 @@ webhooks:
   - {apiGroups: [""], apiVersions: [v1], resources: [pods/eviction], operations: [CREATE], scope: Namespaced}
   namespaceSelector:
     # GKE reports a webhook that could match these namespaces as unsafe.
-    {{- $excluded := list "kube-system" }}
-    {{- if .Values.scheduler.allNamespaces }}{{ $excluded = append $excluded "kube-node-lease" }}{{ end }}
-    {{- include "stowage.namespaceSelector" (dict "root" . "label" "stowage.dev/rebalance" "excluded" $excluded) | nindent 4 }}
+    {{- $excluded := list "kube-system" "kube-node-lease" }}
+    {{- include "stowage.namespaceSelector" (dict "root" $ "label" "stowage.dev/rebalance" "excluded" $excluded) | nindent 4 }}
+{{- end }}
 {{- end }}

@@ -49,6 +49,11 @@ spec:
   - name: optedIn
     expression: >-
       {{- include "stowage.optsIn" (dict "root" . "label" "stowage.dev/rebalance") | nindent 6 }}
+      {{- /* The webhook also holds system pods, because they are evicted anyway (MoveRules::isSelectedForHolds). */}}
+      {{- if and .Values.scheduler.allNamespaces (include "stowage.servesWebhook" .) }} || (
+      !namespaceObject.metadata.?labels[?'stowage.dev/rebalance'].hasValue() &&
+      !(namespaceObject.metadata.name in {{ list "kube-system" "kube-node-lease" (include "stowage.namespace" .) | toJson }}))
+      {{- end }}
   validations:
   {{- $remedy := printf "If a mutating webhook or policy adds this change to pod updates, limit it to CREATE, or exclude the service account %s" (include "stowage.serviceAccount" $me) }}
   - message: the scheduler may not change the spec or the finalizers of a pod. {{ $remedy }}

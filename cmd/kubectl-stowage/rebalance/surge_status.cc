@@ -9,9 +9,9 @@
 #include "cmd/kubectl-stowage/rebalance/webhook_probe.h"
 #include "drains/blocking_pods.h"
 #include "drains/eviction_holds.h"
+#include "drains/hold_deadlines.h"
 #include "drains/release_roles.h"
 #include "drains/surge_capacity.h"
-#include "drains/webhook_self_test.h"
 #include "input/missing_input.h"
 #include "kubeapi/decode.h"
 #include "kubeapi/event.h"
@@ -62,10 +62,8 @@ bool webhookWorks(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api
 
 // Returns "" if the webhook would hold the pod in a drain.
 std::string causeAgainstHold(const rebalancing::MoveRules& rules, const kubeapi::Pod& pod) {
-  if (!rules.hasOptedIn(pod) || pod.meta.ns.view() == drains::kNamespaceWithoutWebhook)
-    return planning::causeName(ReleaseCause::kNotOptedIn);
-  if (const auto refusal = rules.disruption().releases().whyNot(pod))
-    return planning::causeName(refusal->cause);
+  if (!rules.isSelectedForHolds(pod)) return planning::causeName(ReleaseCause::kNotOptedIn);
+  if (const auto refusal = rules.whyNotHeld(pod)) return planning::causeName(refusal->cause);
   const base::WallTime now = rules.snapshot().taken;
   const bool lacks_time =
       rules.node(pod.spec.node_name) != nullptr && drains::holdDeadline(rules, pod, now) <= now;
@@ -79,14 +77,17 @@ void noteUnprotectedReplicas(const rebalancing::MoveRules& rules, bool webhook_w
   // Users expect these pods to be protected, so the note names every one of them.
   std::vector<std::string> opted_in;
   for (const auto& pod : rules.snapshot().objects.all<kubeapi::Pod>()) {
-    if (!snapshot::isActive(*pod) || !snapshot::isControlledBy(*pod, "ReplicaSet") ||
-        rules.workloadOf(*pod).size() != 1 || rules.disruption().allowsOutageOf(*pod) ||
-        !rules.disruption().evictions().budgetsOf(*pod).empty())
+    // Turning the webhook on would not help a StatefulSet.
+    const bool is_listed = snapshot::isControlledBy(*pod, "ReplicaSet") ||
+                           (webhook_works && snapshot::isControlledBy(*pod, "StatefulSet"));
+    if (!snapshot::isActive(*pod) || !is_listed || rules.workloadOf(*pod).size() != 1 ||
+        rules.disruption().allowsOutageOf(*pod) ||
+        !rules.disruption().evictions().dryRun(*pod).refusal.empty())
       continue;
     if (!webhook_works) {
       names.push_back(kubeapi::objectKey(pod->meta));
     } else if (const std::string cause = causeAgainstHold(rules, *pod); !cause.empty()) {
-      (rules.hasOptedIn(*pod) ? opted_in : names)
+      (rules.hasOptedIn(*pod) || rules.isSelectedForHolds(*pod) ? opted_in : names)
           .push_back(kubeapi::objectKey(pod->meta) + " (" + cause + ")");
     }
   }

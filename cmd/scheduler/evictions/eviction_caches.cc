@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "drains/durations.h"
 #include "drains/webhook_self_test.h"
 #include "drains/webhook_view.h"
 #include "k8sclient/informer/informer.h"
+#include "kubeapi/decode.h"
 #include "kubeapi/owners.h"
 #include "snapshot/released_pods.h"
 
@@ -16,6 +18,7 @@ using IndexKeys = std::vector<std::string>;
 
 // Each cache has one index of this name.
 constexpr const char* kEvictionIndex = "evictions";
+constexpr const char* kKarpenterPrefix = "karpenter.sh/";
 
 template <typename T>
 k8sclient::ObjectCache<T>& cacheOf(Watches& watches, const std::string& resource) {
@@ -51,8 +54,9 @@ void putIfFound(std::shared_ptr<const T> object, snapshot::Snapshot& snapshot) {
 }  // namespace
 
 EvictionCaches::EvictionCaches(k8sclient::ApiClient& api, Watches& watches,
-                               ControllerWatches& controllers)
+                               ControllerWatches& controllers, const NodeClaimWatch& node_claims)
     : api_(api),
+      node_claims_(node_claims),
       watches_(watches),
       controllers_(controllers),
       shared_(controllers.share()),
@@ -62,6 +66,15 @@ EvictionCaches::EvictionCaches(k8sclient::ApiClient& api, Watches& watches,
       claims_(cacheOf<kubeapi::PersistentVolumeClaim>(watches, "persistentvolumeclaims")),
       volumes_(cacheOf<kubeapi::PersistentVolume>(watches, "persistentvolumes")) {
   pods_.addIndex(kEvictionIndex, drains::indexKeysOf);
+  nodes_.addIndex(kEvictionIndex, [](const kubeapi::Node& node) {
+    const auto is_of_karpenter = [](const base::Symbol& key) {
+      return key.view().starts_with(kKarpenterPrefix);
+    };
+    const bool found =
+        std::ranges::any_of(node.meta.labels, is_of_karpenter, &kubeapi::Labels::Entry::first) ||
+        std::ranges::any_of(node.taints, is_of_karpenter, &kubeapi::Taint::key);
+    return found ? IndexKeys{kKarpenterPrefix} : IndexKeys();
+  });
   shared_.replica_sets.addIndex(kEvictionIndex, keysByOwner);
   shared_.budgets.addIndex(kEvictionIndex,
                            [](const auto& budget) { return IndexKeys{budget.meta.ns.str()}; });
@@ -143,11 +156,25 @@ std::vector<kubeapi::PodPtr> EvictionCaches::podsByKey(const std::string& key) c
   return pods_.byIndex(kEvictionIndex, key);
 }
 
+bool EvictionCaches::hasKarpenterNodes() const {
+  return !nodes_.byIndex(kEvictionIndex, kKarpenterPrefix).empty();
+}
+
+// A list is as consistent as a get, and needs no permission beyond those of the watch.
+kubeapi::NodePtr EvictionCaches::readNode(const base::Symbol& name) {
+  const k8sclient::CallOptions options{.timeout = drains::kNodeReadTimeout,
+                                       .query = {{"fieldSelector", "metadata.name=" + name.str()}},
+                                       .honour_retry_after = false};
+  const auto answer = api_.get(k8sclient::resourcePath({"", "v1", "nodes"}, ""), options, {});
+  if (!answer) return nullptr;
+  const auto list = kubeapi::Decoder<kubeapi::Node>().list(*answer);
+  return list && !list->items.empty() ? list->items.front() : nullptr;
+}
+
 base::Status EvictionCaches::annotate(const kubeapi::Pod& pod, const std::string& patch,
                                       const std::stop_token& stop) {
   const k8sclient::CallOptions options{.timeout = std::chrono::seconds(10),
-                                       .query = {{"fieldManager", "stowage-rebalancer"}},
-                                       .repeat_refused = true};
+                                       .query = {{"fieldManager", "stowage-rebalancer"}}};
   const auto answer = api_.patch(
       k8sclient::resourcePath({"", "v1", "pods"}, pod.meta.ns.view(), pod.meta.name.view()),
       k8sclient::PatchType::kMerge, patch, options, stop);

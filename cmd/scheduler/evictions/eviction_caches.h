@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cmd/scheduler/evictions/node_claim_watch.h"
 #include "cmd/scheduler/rebalance/controller_watches.h"
 #include "cmd/scheduler/watch/watches.h"
 #include "drains/webhook_cluster.h"
@@ -16,11 +17,14 @@ class EvictionCaches final : public drains::WebhookCluster {
  public:
   // Starts the informers that a standby does not otherwise run. Call it before the rebalancer
   // starts.
-  EvictionCaches(k8sclient::ApiClient& api, Watches& watches, ControllerWatches& controllers);
+  EvictionCaches(k8sclient::ApiClient& api, Watches& watches, ControllerWatches& controllers,
+                 const NodeClaimWatch& node_claims);
 
   // Fails with kUnavailable until the first lists have arrived, and with kForbidden if one is
   // refused.
   [[nodiscard]] base::Status status() const;
+  [[nodiscard]] bool hasKarpenterNodes() const;
+  void addPodHandler(k8sclient::CacheHandler<kubeapi::Pod>& handler) { pods_.addHandler(handler); }
   // Returns the sorted names of the namespaces whose evictions should reach the webhook.
   [[nodiscard]] std::vector<std::string> protectedNamespaces(bool all_namespaces) const;
 
@@ -32,6 +36,11 @@ class EvictionCaches final : public drains::WebhookCluster {
   }
   [[nodiscard]] std::vector<kubeapi::PodPtr> podsByKey(const std::string& key) const override;
   void addRelatedObjects(const kubeapi::Pod& owned, snapshot::Snapshot& snapshot) const override;
+  [[nodiscard]] std::vector<kubeapi::NodePtr> nodes() const override { return nodes_.list(); }
+  [[nodiscard]] std::vector<kubeapi::NodeClaimPtr> nodeClaims() const override {
+    return node_claims_.list();
+  }
+  kubeapi::NodePtr readNode(const base::Symbol& name) override;
   base::Status annotate(const kubeapi::Pod& pod, const std::string& patch,
                         const std::stop_token& stop) override;
 
@@ -41,11 +50,12 @@ class EvictionCaches final : public drains::WebhookCluster {
   void addVolumes(const kubeapi::Pod& pod, snapshot::Snapshot& snapshot) const;
 
   k8sclient::ApiClient& api_;
+  const NodeClaimWatch& node_claims_;
   const Watches& watches_;
   const ControllerWatches& controllers_;
   const ControllerWatches::SharedCaches shared_;
   k8sclient::ObjectCache<kubeapi::Pod>& pods_;
-  const k8sclient::ObjectCache<kubeapi::Node>& nodes_;
+  k8sclient::ObjectCache<kubeapi::Node>& nodes_;
   const k8sclient::ObjectCache<kubeapi::Namespace>& namespaces_;
   const k8sclient::ObjectCache<kubeapi::PersistentVolumeClaim>& claims_;
   const k8sclient::ObjectCache<kubeapi::PersistentVolume>& volumes_;

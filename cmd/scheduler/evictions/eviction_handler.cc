@@ -32,6 +32,17 @@ EvictionMetrics::EvictionMetrics(base::MetricSink& metrics)
     by_result.at(index++) = &evictionCounter(metrics, result);
 }
 
+DroppedCalls::DroppedCalls(base::MetricSink& metrics)
+    : errors_(evictionCounter(metrics, "error")) {}
+
+// A connection that the client breaks may be a mere probe of the port.
+base::Counter& DroppedCalls::counter(const std::string& name, const std::string& help,
+                                     const base::MetricLabels& labels) {
+  const bool is_error =
+      name == "stowage_serving_connections_dropped_total" && labels.at(0).second != "broken";
+  return is_error ? errors_ : base::nullMetricSink().counter(name, help, labels);
+}
+
 std::string EvictionHandler::selfTestWarning(const config::SchedulerConfig& config) const {
   const std::string problem =
       config.start_first.enabled ? caches_.status().message() : "startFirst is off";
@@ -60,6 +71,7 @@ std::string EvictionHandler::review(const EvictionRequest& request,
   if (pod == nullptr || verdict.result == EvictionVerdict::Result::kAllowed)
     return allowingReview(request);
 
+  reviewer_.report(*pod, verdict);
   const kubeapi::ObjectMeta& meta = pod->meta;
   // The reason can name other objects, and the caller is not authenticated.
   return allowingReview(
@@ -80,6 +92,17 @@ serving::HttpReply EvictionHandler::answer(std::string_view body,
   std::string answer = review(*request, config);
   metrics_.duration.observe(base::inSeconds(clock_.now() - began));
   return {200, "application/json", std::move(answer)};
+}
+
+serving::HttpReply EvictionHandler::answerBackup(std::string_view body,
+                                                 const config::SchedulerConfig& config) {
+  const auto request = decodeEvictionRequest(body);
+  if (!request) return {.status = 400, .body = request.error().message() + "\n"};
+  const EvictionVerdict verdict =
+      request->dry_run ? EvictionVerdict() : decide(caches_.pod(request->ns, request->pod), config);
+  const bool is_held = verdict.result == EvictionVerdict::Result::kHeld;
+  return {200, "application/json",
+          is_held ? refusingReview(*request, verdict.message) : allowingReview(*request)};
 }
 
 }  // namespace stowage::scheduler_cmd

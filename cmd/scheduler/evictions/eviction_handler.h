@@ -20,6 +20,28 @@ struct EvictionMetrics {
   base::Histogram& duration;
 };
 
+// Takes the metrics of the webhook's server. It counts dropped connections as errors, because they
+// can allow an eviction. It discards the rest, because stowage_serving_* describes the other port.
+class DroppedCalls final : public base::MetricSink {
+ public:
+  explicit DroppedCalls(base::MetricSink& metrics);
+
+  base::Counter& counter(const std::string& name, const std::string& help,
+                         const base::MetricLabels& labels) override;
+  base::Gauge& gauge(const std::string& name, const std::string& help,
+                     const base::MetricLabels& labels) override {
+    return base::nullMetricSink().gauge(name, help, labels);
+  }
+  base::Histogram& histogram(const std::string& name, const std::string& help,
+                             const base::MetricLabels& labels,
+                             const std::vector<double>& buckets) override {
+    return base::nullMetricSink().histogram(name, help, labels, buckets);
+  }
+
+ private:
+  base::Counter& errors_;
+};
+
 class EvictionHandler {
  public:
   EvictionHandler(const EvictionCaches& caches, drains::EvictionReviewer& reviewer,
@@ -27,6 +49,9 @@ class EvictionHandler {
       : caches_(caches), reviewer_(reviewer), clock_(clock), metrics_(metrics) {}
 
   serving::HttpReply answer(std::string_view body, const config::SchedulerConfig& config);
+  // The API server does not repeat a lost call, so the chart registers the webhook twice. The
+  // second call gets the same decision, but is not reported, and does not answer the self-test.
+  serving::HttpReply answerBackup(std::string_view body, const config::SchedulerConfig& config);
 
  private:
   [[nodiscard]] std::string selfTestWarning(const config::SchedulerConfig& config) const;

@@ -32,7 +32,8 @@ serving::ServingOptions webhookServingOptions(const Options& options) {
   // A review has about one KiB, plus the groups of its user.
   serving.limits.post_bytes = std::size_t{256} * 1024;
   // A drain evicts all pods of a node at once, and a dropped request is an allowed eviction.
-  serving.limits.waiting_requests = serving.limits.open_connections;
+  // Each eviction makes two calls. Both limits together stay below the usual 1024 open files.
+  serving.limits.waiting_requests = serving.limits.open_connections = 448;
   serving.limits.request_time = serving.limits.answer_time = std::chrono::seconds(5);
   return serving;
 }
@@ -41,21 +42,26 @@ serving::ServingOptions webhookServingOptions(const Options& options) {
 
 void EvictionWebhook::announceMetrics(base::MetricSink& metrics) {
   const EvictionMetrics registered(metrics);
-  drains::holdsCounter(metrics);
+  const drains::HoldMetrics of_holds(metrics);
   metrics.announce(webhookCertificateFamily());
 }
 
-// The metrics stowage_serving_* describe the scheduler's other port, so this server reports none.
 EvictionWebhook::EvictionWebhook(const Options& options, Dependencies dependencies)
     : deps_(std::move(dependencies)),
-      caches_(deps_.api, deps_.watches, deps_.controllers),
+      node_claims_(deps_.api, deps_.clock, deps_.degraded),
+      caches_(deps_.api, deps_.watches, deps_.controllers, node_claims_),
       reviewer_(caches_, deps_.clock, deps_.events, deps_.metrics),
       handler_(caches_, reviewer_, deps_.clock, deps_.metrics),
+      dropped_calls_(deps_.metrics),
       server_(webhookServingOptions(options), deps_.health, deps_.reviewer, deps_.clock,
-              base::nullMetricSink()) {
+              dropped_calls_) {
   server_.handleOpenPost("/evictions", [this](const serving::HttpCall& call) {
     return handler_.answer(call.body, *deps_.config());
   });
+  server_.handleOpenPost("/evictions/backup", [this](const serving::HttpCall& call) {
+    return handler_.answerBackup(call.body, *deps_.config());
+  });
+  caches_.addPodHandler(*this);
   // A replica without its caches would allow every eviction, so the Service must wait for them. A
   // missing permission affects all replicas alike, and the self-test reports it.
   deps_.health.add("eviction-webhook-sync", serving::HealthGroup::kReadyz, [this] {
@@ -73,6 +79,12 @@ void EvictionWebhook::stop() {
   supervising_ = {};
   server_.stop();
   recording_ = {};
+  node_claims_.stop();
+}
+
+void EvictionWebhook::onUpdate(const kubeapi::PodPtr& before, const kubeapi::PodPtr& after) {
+  if (deps_.leads && before->meta.uid == after->meta.uid)
+    reviewer_.observe(before, *after, *deps_.config());
 }
 
 // cert-manager may issue the certificate only after the scheduler has started.
@@ -94,6 +106,8 @@ void EvictionWebhook::supervise(const std::stop_token& stop) {
   base::SteadyTime next_event{};
   while (deps_.clock.sleepFor(std::chrono::seconds(1), stop)) {
     keepServing();
+    if (!node_claims_.hasStarted() && caches_.hasKarpenterNodes()) node_claims_.start();
+    reviewer_.forgetEndedDrains(*deps_.config());
     if (!deps_.leads || deps_.clock.now() < next_test) continue;
     std::vector<std::string> namespaces;
     if (const auto config = deps_.config(); config->start_first.enabled)

@@ -1,6 +1,6 @@
 // EvictionWebhook runs the validating webhook on pods/eviction: its HTTPS server and its recorder
 // on every replica, and its self-test on the leader. None of their failures stops scheduling.
-// Thread safe. All that it refers to outlives it.
+// Thread safe. All that it refers to outlives it, and the watches stop before it is destroyed.
 #pragma once
 
 #include <atomic>
@@ -15,7 +15,7 @@
 
 namespace stowage::scheduler_cmd {
 
-class EvictionWebhook {
+class EvictionWebhook final : private k8sclient::CacheHandler<kubeapi::Pod> {
  public:
   struct Dependencies {
     k8sclient::ApiClient& api;
@@ -39,20 +39,23 @@ class EvictionWebhook {
 
   // Starts the threads.
   EvictionWebhook(const Options& options, Dependencies dependencies);
-  ~EvictionWebhook() { stop(); }
+  ~EvictionWebhook() override { stop(); }
   EvictionWebhook(const EvictionWebhook&) = delete;
   EvictionWebhook& operator=(const EvictionWebhook&) = delete;
 
   void stop();
 
  private:
+  void onUpdate(const kubeapi::PodPtr& before, const kubeapi::PodPtr& after) override;
   void keepServing();
   void supervise(const std::stop_token& stop);
 
   const Dependencies deps_;
+  NodeClaimWatch node_claims_;
   EvictionCaches caches_;
   drains::EvictionReviewer reviewer_;
   EvictionHandler handler_;
+  DroppedCalls dropped_calls_;
   serving::HttpsServer server_;
   std::jthread recording_;
   std::jthread supervising_;

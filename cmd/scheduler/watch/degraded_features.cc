@@ -55,6 +55,8 @@ DegradedFeatures::DegradedFeatures(serving::HealthRegistry& health, SelfEvents& 
                                     "used", "Testing"};
   by_resource_[kWebhookServer] = {"eviction-webhook-server", "this replica holds no eviction",
                                   "open", "opened", "Serving"};
+  by_resource_[kNodeClaims] = {"eviction-webhook-nodeclaims",
+                               "holds keep their short limits while Karpenter removes a node"};
   for (auto& [resource, feature] : by_resource_) {
     feature.degraded = &metrics.gauge("stowage_feature_degraded",
                                       "1 if a feature is off because the API server refuses a "

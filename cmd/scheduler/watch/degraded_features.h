@@ -24,6 +24,7 @@ inline constexpr const char* kPodSelectors = "the selectors of pods";
 // What only the eviction webhook needs.
 inline constexpr const char* kWebhookSelfTest = "the eviction webhook";
 inline constexpr const char* kWebhookServer = "the port of the eviction webhook";
+inline constexpr const char* kNodeClaims = "nodeclaims.karpenter.sh";
 
 class DegradedFeatures {
  public:

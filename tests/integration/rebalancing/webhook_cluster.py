@@ -54,6 +54,7 @@ class WebhookCluster(LiveCluster):
         (self.folder / "values.json").write_text(json.dumps(values))
         self.apply_chart()
         self.webhook = Webhook(self.connect(), self.folder)
+        self.chart_timeout = self.api.must("GET", self.webhook.path)["webhooks"][0]["timeoutSeconds"]
         self.connect_webhook()
         path = f"/api/v1/namespaces/{SYSTEM}/configmaps/stowage-scheduler"
         self.write_config(self.api.must("GET", path)["data"]["scheduler.yaml"])
@@ -69,8 +70,7 @@ class WebhookCluster(LiveCluster):
         self.set_timeout(30)
 
     def set_timeout(self, seconds):
-        patch = [{"op": "replace", "path": "/webhooks/0/timeoutSeconds", "value": seconds}]
-        self.api.must("PATCH", self.webhook.path, patch, "application/json-patch+json")
+        self.webhook.replace("timeoutSeconds", seconds)
 
     def await_webhook(self, namespace):
         with self._lock:

@@ -4,13 +4,25 @@
 tests/integration/rebalancing/webhook_deadlines_test.py BUILD [unittest's arguments]
 """
 
+import time
+
 import objects
-from live_cluster import wait_for
+from live_cluster import MERGE, SYSTEM, wait_for
 from node_pool import CORDON, EVICTION, RELEASED, annotation, deadline_of
 from pod_watch import seconds
 from webhook_case import WebhookCase, main
 
 HOLD_TIMEOUT = 90
+ANY_OBJECT = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+NODE_CLAIMS = {
+    "metadata": {"name": "nodeclaims.karpenter.sh"},
+    "spec": {
+        "group": "karpenter.sh",
+        "scope": "Cluster",
+        "names": {"kind": "NodeClaim", "plural": "nodeclaims"},
+        "versions": [{"name": "v1", "served": True, "storage": True, "schema": ANY_OBJECT}],
+    },
+}
 
 
 class Deadlines(WebhookCase):
@@ -51,15 +63,16 @@ class Deadlines(WebhookCase):
         self.assertEqual(pool.drain(), {"web"})
         self.assertIn("quota", pool.await_event("NotHeld", "web"))
 
-    def test_an_aborted_drain_evicts_nothing_and_a_later_one_is_held_again(self):
+    def test_an_aborted_drain_evicts_nothing_and_a_later_one_finds_the_surge_pod(self):
         pool, pod = self.single_replica(starts_pods=False)
         drain = pool.start_drain()
-        pool.await_surge_pod("web")
+        surge = pool.await_surge_pod("web")
         drain.kill()
         pool.let_pods_start(pool.new)
-        pool.await_settled()
-        self.assertEqual(pool.pods("web"), [pod])
+        wait_for("both pods are ready", lambda: [each.ready for each in pool.pods("web")] == [True, True])
+        self.assertIn(pod.uid, [each.uid for each in pool.pods("web")])
         self.assertEqual(pool.drain(), set())
+        self.assertEqual([each.uid for each in pool.pods("web")], [surge.uid])
 
     def test_a_blocking_budget_outlasts_the_deadline(self):
         pool = self.pool()
@@ -117,6 +130,54 @@ class Deadlines(WebhookCase):
         for number in range(12):
             self.assertEqual(pool.finish(pool.start_drain(node=pool.pods("web")[0].node)), set(), number)
             pool.add_node(f"next-{number}")
+
+
+class Karpenter(WebhookCase):
+    def test_a_voluntary_removal_extends_the_hold_once_nodeclaims_can_be_read(self):
+        cluster, feature = self.cluster, "eviction-webhook-nodeclaims"
+        cluster.api.must("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", NODE_CLAIMS)
+        cluster.await_definition("nodeclaims.karpenter.sh")
+        path = f"/apis/rbac.authorization.k8s.io/v1/clusterroles/stowage-scheduler.{SYSTEM}"
+        rules = cluster.api.must("GET", path)["rules"]
+        older_rules = [rule for rule in rules if rule.get("resources") != ["nodeclaims"]]
+        cluster.api.must("PATCH", path, {"rules": older_rules}, MERGE)
+        wait_for(
+            "the permission is gone",
+            lambda: not cluster.scheduler_may(verb="list", group="karpenter.sh", resource="nodeclaims"),
+        )
+        pool, pod = self.single_replica(
+            self.pool(node_labels={"karpenter.sh/capacity-type": "spot"}),
+            starts_pods=False,
+            closed_by={"taints": [{"key": "karpenter.sh/disrupted", "effect": "NoSchedule"}]},
+        )
+        for name in cluster.processes:
+            wait_for("the feature is degraded", lambda name=name: cluster.is_degraded(feature, name))
+            self.assertTrue(cluster.page("/readyz", name))
+
+        claims = "/apis/karpenter.sh/v1/nodeclaims"
+        claim = {
+            "apiVersion": "karpenter.sh/v1",
+            "kind": "NodeClaim",
+            "metadata": {"name": "old", "finalizers": ["karpenter.sh/termination"]},
+            "status": {"nodeName": pool.old, "conditions": [{"type": "DisruptionReason", "status": "True"}]},
+        }
+        cluster.api.must("POST", claims, claim)
+        cluster.api.must("DELETE", f"{claims}/old")
+        cluster.api.must("PATCH", path, {"rules": rules}, MERGE)
+        wait_for("both replicas recover", lambda: not any(cluster.is_degraded(feature, n) for n in cluster.processes))
+
+        def length_of_hold():
+            deadline = deadline_of(pool.evict(pod))
+            record = annotation(pool.read(pod), EVICTION)
+            return record and deadline - seconds(record["heldSince"])
+
+        wait_for("the hold lasts ten minutes", lambda: length_of_hold() == 600)
+        end = seconds(annotation(pool.read(pod), EVICTION)["heldSince"]) + 300
+        stamp = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(end))
+        cluster.k("annotate", "nodeclaims.karpenter.sh/old", f"karpenter.sh/nodeclaim-termination-timestamp={stamp}")
+        wait_for("the hold leaves time to stop", lambda: length_of_hold() == 300 - 30)
+        pool.let_pods_start(pool.new)
+        self.assertEqual(pool.drain(), set())
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The eviction webhook with the real API server, controllers, kube-scheduler and kubectl drain, and the chart's permissions.
 
-No test waits for a deadline. `make full` also runs webhook_deadlines_test.py and webhook_failures_test.py.
+No test waits for a deadline. `make full` also runs the other webhook_*_test.py.
 
 tests/integration/rebalancing/webhook_test.py BUILD [unittest's arguments]
 """
@@ -106,6 +106,26 @@ class Drains(WebhookCase):
             self.assertIn("Stowage", pool.api.warnings)
             self.assertIn(reason, pool.await_event("NotHeld", app))
         self.assertEqual(pool.drain(), set(reasons))
+
+    def test_a_surge_pod_that_crashes_is_removed_before_the_eviction(self):
+        pool, pod = self.single_replica(starts_pods=False)
+        drain = pool.start_drain()
+        surge = pool.await_surge_pod("web")
+        status = {"containerStatuses": [{"name": "main", "restartCount": 2}]}
+        pool.api.must("PATCH", f"{pool.path}/pods/{surge.name}/status", {"status": status}, MERGE)
+        self.assertIn("keeps crashing", pool.await_event("NotHeld", "web"))
+        pool.let_pods_start(pool.new)
+        pool.finish(drain)
+        self.assertEqual([each.uid for each in pool.watch.evicted], [surge.uid, pod.uid])
+
+    def test_the_only_good_pod_of_a_broken_rollout_gets_a_surge_pod(self):
+        pool, _ = self.single_replica()
+        broken = {"spec": {"template": {"spec": {"schedulingGates": [{"name": "example.test/never"}]}}}}
+        pool.api.must("PATCH", f"/apis/apps/v1/namespaces/{pool.name}/deployments/web", broken, MERGE)
+        wait_for("the rollout has its pod", lambda: len(pool.pods("web")) == 2)
+        self.assertEqual(pool.start_drain().wait(), 0)
+        self.cluster.k("rollout", "undo", "deployment/web", "-n", pool.name)
+        self.assertEqual(pool.finish(), set())
 
     def test_an_eviction_from_an_open_node_is_not_held(self):
         pool, pod = self.single_replica(closed_by={})
@@ -217,6 +237,23 @@ class Drains(WebhookCase):
         self.assertEqual(pool.finish(), set())
         pool.change_node(pool.old, spec={"unschedulable": None})
         wait_for("the leader removes the record", lambda: not annotation(pool.read(pod), EVICTION))
+
+
+class LostCalls(WebhookCase):
+    def test_one_lost_call_ends_no_hold_and_two_are_reported(self):
+        cluster, (pool, pod) = self.cluster, self.single_replica(starts_pods=False)
+        counted = sum(cluster.answers("held"))
+        self.assertEqual(pool.evict(pod)["code"], 429)
+        self.assertEqual(sum(cluster.answers("held")), counted + 1)
+        pool.await_surge_pod("web")
+        cluster.service.drops_next.release()
+        self.assertEqual(pool.evict(pod)["code"], 429)
+
+        self.addCleanup(cluster.service.endpoints.update, dict(cluster.service.endpoints))
+        cluster.service.endpoints.clear()
+        self.assertEqual(pool.evict(pod)["code"], 201)
+        self.assertIn("did not reach", pool.await_event("NotHeld", "web"))
+        self.assertEqual(cluster.metric('eviction_webhook_outages_total{cause="error"}', cluster.leader()), 1)
 
 
 class LeaderChange(WebhookCase):

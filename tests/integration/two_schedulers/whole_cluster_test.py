@@ -138,8 +138,7 @@ class AllNamespaces(ChartTest):
         cls.addClassCleanup(process.terminate)
         webhook.point_at(port)
         # The chart's timeout is too short for a machine that runs several control planes.
-        patch = [{"op": "replace", "path": "/webhooks/0/timeoutSeconds", "value": 30}]
-        cls.api.must("PATCH", webhook.path, patch, "application/json-patch+json")
+        webhook.replace("timeoutSeconds", 30)
         webhook.await_working("default")
 
     @classmethod
@@ -213,9 +212,14 @@ class AllNamespaces(ChartTest):
     def test_the_schedulers_account_cannot_touch_pods_that_are_left_out(self):
         account = f"--as=system:serviceaccount:{SYSTEM}:{STOWAGE}"
         patch = json.dumps({"metadata": {"annotations": {"stowage.dev/eviction": "x"}}})
-        for name, labels in (("gmp-system", None), ("unmoved", {REBALANCE: "false"})):
-            self.add_namespace(name, labels)
+        self.add_namespace("gmp-system", None)
+        self.add_namespace("unmoved", {REBALANCE: "false"})
+        for name in ("gmp-system", "unmoved", "kube-system"):
             self.plane.kubectl("run", "web", "-n", name, "--image=web", '--overrides={"spec":{"nodeName":"system"}}')
+        self.addCleanup(self.plane.kubectl, "delete", "pod", "web", "-n", "kube-system", "--force")
+        # The webhook holds the pods of the other system namespaces.
+        self.plane.kubectl("patch", "pod", "web", "-n", "gmp-system", "-p", patch, account)
+        for name in ("unmoved", "kube-system"):
             with self.assertRaisesRegex(AssertionError, "only where allNamespaces applies"):
                 self.plane.kubectl("patch", "pod", "web", "-n", name, "-p", patch, account)
 

@@ -141,8 +141,12 @@ void DrainPlayer::evict(Evictor& evictor) {
       !isAt(evictor.next_attempt))
     return;
   evictor.has_succeeded = true;
-  for (auto& [name, pod] : cluster_.pods) {
-    if (pod.node() != evictor.node || pod.terminates()) continue;
+  std::vector<Symbol> names;
+  for (const ModelPod* pod : cluster_.podsOn(evictor.node)) names.push_back(pod->object->meta.name);
+  for (const Symbol& name : names) {
+    if (story_.one_by_one) cluster_.settle();
+    if (!cluster_.pods.contains(name) || cluster_.pods.at(name).terminates()) continue;
+    ModelPod& pod = cluster_.pods.at(name);
     const bool was_ready = pod.ready;
     if (!cluster_.requestEviction(pod)) {
       evictor.has_succeeded = false;
@@ -213,7 +217,8 @@ void DrainPlayer::chooseNextStep() {
     }
   }
   const int quiet = now_ - last_change_;
-  if (outcome_.has_released_pods || quiet < 3) isAt(now_ + std::max(1, quiet));
+  if (outcome_.has_released_pods || quiet < (cluster_.plan().blocking.empty() ? 3 : 600))
+    isAt(now_ + std::max(1, quiet));
 }
 
 DrainOutcome DrainPlayer::play() {
@@ -245,6 +250,7 @@ DrainOutcome DrainPlayer::play() {
     cluster_.clock.advance(std::chrono::seconds(next_ - now_));
   }
   outcome_.unreported_outages = static_cast<int>(unreported_.size());
+  outcome_.is_admission_down = cluster_.admission_down;
   return outcome_;
 }
 

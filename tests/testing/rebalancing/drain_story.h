@@ -75,6 +75,7 @@ struct DrainOutcome {
   std::optional<int> drained_at;  // It is unset unless all drains have succeeded.
   int unreported_outages = 0;
   bool has_released_pods = false;
+  bool is_admission_down = false;
   std::string timeline;
 };
 

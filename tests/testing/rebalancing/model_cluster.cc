@@ -161,7 +161,9 @@ void ModelCluster::edit(ModelPod& pod, const std::function<void(kubeapi::Pod&)>&
   auto next = std::make_shared<kubeapi::Pod>(*pod.object);
   change(*next);
   next->meta.resource_version = nextVersion();
-  scheduler_->handle(PodChange{std::exchange(pod.object, next), next});
+  const kubeapi::PodPtr before = std::exchange(pod.object, next);
+  scheduler_->handle(PodChange{before, next});
+  if (webhook_works && !rebalancer_hangs) webhook->observe(before, *next);
 }
 
 void ModelCluster::setReadySince(ModelPod& pod, bool ready, base::WallTime since) {

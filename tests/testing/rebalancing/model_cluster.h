@@ -125,6 +125,7 @@ class ModelCluster final : private rebalancing::Cluster {
   std::map<Symbol, kubeapi::NamespacePtr> namespaces;
   std::map<Symbol, ModelPod> pods;  // by name
   std::deque<ModelWorkload> workloads;
+  std::vector<kubeapi::NodeClaimPtr> node_claims;
   std::vector<Symbol> hot_nodes;
   rebalancing::StoredHistory stored_history;  // without a version: there is no ConfigMap
   RecordingEventSink events;

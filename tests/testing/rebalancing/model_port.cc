@@ -288,8 +288,11 @@ drains::EvictionVerdict ModelCluster::askWebhook(ModelPod& pod) {
 }
 
 bool ModelCluster::requestEviction(ModelPod& pod) {
-  const bool is_held = webhook_works && ++webhook_calls != lost_call &&
-                       webhook->ask(*pod.object).result == drains::EvictionVerdict::Result::kHeld;
+  // The chart registers the webhook twice.
+  bool is_held = false;
+  for (int call = 0; call < 2 && webhook_works; ++call)
+    is_held |= ++webhook_calls != lost_call &&
+               webhook->ask(*pod.object).result == drains::EvictionVerdict::Result::kHeld;
   if (is_held || disruptionsAllowed(*pod.workload) <= 0) return false;
   edit(pod, [&](kubeapi::Pod& object) {
     object.status.conditions.push_back(

@@ -15,6 +15,33 @@ drains::EvictionVerdict ModelWebhook::ask(const kubeapi::Pod& evicted) {
   return cached == nullptr ? drains::EvictionVerdict() : reviewer_.review(cached, cluster_.config);
 }
 
+void ModelWebhook::flush() {
+  reviewer_.forgetEndedDrains(cluster_.config);
+  reviewer_.recorder().flush({});
+}
+
+// A late watch delivers the update later, together with all that came before it.
+void ModelWebhook::observe(const kubeapi::PodPtr& before, const kubeapi::Pod& after) {
+  auto frozen = std::exchange(cluster_.watches_frozen.objects, std::nullopt);
+  reviewer_.observe(before, after, cluster_.config);
+  cluster_.watches_frozen.objects = std::move(frozen);
+}
+
+std::vector<kubeapi::NodePtr> ModelWebhook::nodes() const {
+  if (const auto& frozen = cluster_.watches_frozen.objects) return frozen->all<kubeapi::Node>();
+  std::vector<kubeapi::NodePtr> all;
+  all.reserve(cluster_.nodes.size());
+  for (const auto& [name, each] : cluster_.nodes) all.push_back(each);
+  return all;
+}
+
+std::vector<kubeapi::NodeClaimPtr> ModelWebhook::nodeClaims() const { return cluster_.node_claims; }
+
+kubeapi::NodePtr ModelWebhook::readNode(const Symbol& name) {
+  ++node_reads;
+  return cluster_.api_down || !cluster_.nodes.contains(name) ? nullptr : cluster_.nodes.at(name);
+}
+
 kubeapi::PodPtr ModelWebhook::pod(std::string_view ns, std::string_view name) const {
   if (const auto& frozen = cluster_.watches_frozen.objects)
     return frozen->find<kubeapi::Pod>(ns, name);

@@ -14,12 +14,18 @@ class ModelWebhook final : public drains::WebhookCluster {
 
   drains::EvictionVerdict ask(const kubeapi::Pod& evicted);
   // One round of the background writer.
-  void flush() { reviewer_.recorder().flush({}); }
+  void flush();
+  void observe(const kubeapi::PodPtr& before, const kubeapi::Pod& after);
+
+  int node_reads = 0;
 
   [[nodiscard]] kubeapi::PodPtr pod(std::string_view ns, std::string_view name) const override;
   [[nodiscard]] kubeapi::NodePtr node(const base::Symbol& name) const override;
   [[nodiscard]] std::vector<kubeapi::PodPtr> podsByKey(const std::string& key) const override;
   void addRelatedObjects(const kubeapi::Pod& owned, snapshot::Snapshot& snapshot) const override;
+  [[nodiscard]] std::vector<kubeapi::NodePtr> nodes() const override;
+  [[nodiscard]] std::vector<kubeapi::NodeClaimPtr> nodeClaims() const override;
+  kubeapi::NodePtr readNode(const base::Symbol& name) override;
   base::Status annotate(const kubeapi::Pod& pod, const std::string& patch,
                         const std::stop_token& stop) override;
 

@@ -6,53 +6,13 @@
 #include <random>
 
 #include "base/text.h"
-#include "testing/rebalancing/start_first_fixture.h"
+#include "testing/rebalancing/holds_fixture.h"
 
 namespace stowage::testing {
 namespace {
 
 using namespace std::chrono_literals;
 using ::testing::HasSubstr;
-using Verdict = drains::EvictionVerdict::Result;
-
-class Holds : public StartFirst {
- protected:
-  Holds() { cluster.webhook_works = true; }
-
-  ModelWorkload& withoutBudget(const std::string& name, const std::vector<Symbol>& on = {"a"}) {
-    return withoutBudget(makePod(name), on);
-  }
-  ModelWorkload& withoutBudget(const PodBuilder& pod, const std::vector<Symbol>& on = {"a"}) {
-    ModelWorkload& workload = deploy(pod, on);
-    workload.min_available.reset();
-    return workload;
-  }
-  void editNode(const Symbol& name, const std::function<void(kubeapi::Node&)>& change) {
-    auto node = std::make_shared<kubeapi::Node>(*cluster.nodes.at(name));
-    change(*node);
-    cluster.setNode(node);
-  }
-  void close(const Symbol& name, bool closed = true) {
-    editNode(name, [&](kubeapi::Node& node) { node.unschedulable = closed; });
-  }
-  void labelNode(const char* key, const char* value) {
-    editNode("a", [&](kubeapi::Node& node) { node.meta.labels.set(key, value); });
-  }
-  Verdict ask(const ModelWorkload& workload, std::size_t member = 0) {
-    return cluster.askWebhook(*workload.members.at(member)).result;
-  }
-  // Retries the eviction of the workload's oldest pod until the webhook allows it.
-  base::Duration heldFor(const ModelWorkload& workload) {
-    base::Duration time{};
-    for (; time < 1h && ask(workload) == Verdict::kHeld; time += kTick) cluster.tick(kTick);
-    return time;
-  }
-  [[nodiscard]] bool anyAnnotated() const {
-    return std::ranges::any_of(cluster.pods, [](const auto& each) {
-      return drains::hasEvictionAnnotation(*each.second.object);
-    });
-  }
-};
 
 TEST_F(Holds, ASingleReplicaWithoutABudgetServesThroughADrain) {
   PodBuilder pod = makePod("web");
@@ -229,19 +189,15 @@ TEST_F(Holds, ASurgePodOnTheNextNodeGetsItsOwnHold) {
   EXPECT_EQ(ask(web), Verdict::kAllowed);
 }
 
-TEST_F(Holds, ARolloutIsAwaitedUnlessItIsStuck) {
+TEST_F(Holds, DuringABrokenRolloutTheFormerRevisionGetsASurgePod) {
   ModelWorkload& web = withoutBudget("web");
   ModelWorkload& stuck = withoutBudget("stuck");
   cordon();
-  stuck.never_ready = true;
-  ++stuck.revision;
+  stuck.broken_revision = ++stuck.revision;
   run(11min);
-  EXPECT_EQ(ask(stuck), Verdict::kUnprotected);
-  ++web.revision;
-  run(kTick);
-  EXPECT_EQ(ask(web), Verdict::kHeld);
-  run(kTick);
-  EXPECT_EQ(released(), 0);
+  web.broken_revision = ++web.revision;
+  run(1min, true);
+  EXPECT_TRUE(cluster.podsOn("a").empty());
 }
 
 TEST_F(Holds, ARolloutIsAwaitedBeforeItsFirstPodExists) {
@@ -299,7 +255,7 @@ TEST_F(Holds, AnAbortedDrainGetsItsPodBackAndOneMoreHold) {
   cordon();
   for (int drain = 0; drain < 2; ++drain) {
     ASSERT_EQ(ask(web), Verdict::kHeld);
-    run(1min);
+    run(890s);
     EXPECT_EQ(released(), 1);
     run(30s);
     EXPECT_EQ(released(), 0);
@@ -387,7 +343,24 @@ TEST_F(Holds, AnnotationsThatWereCopiedOrPostdatedCountForNothing) {
   }
 }
 
-class RandomDrains : public Holds, public ::testing::WithParamInterface<unsigned> {};
+class RandomDrains : public Holds, public ::testing::WithParamInterface<unsigned> {
+ protected:
+  void expectSameVerdictsOnPartialView() {
+    if (cluster.podsOn("a").empty() || GetParam() % 4 != 0) return;
+    snapshot::Snapshot whole = cluster.objects();
+    whole.taken = cluster.clock.wallNow();
+    const drains::WebhookView view(*cluster.webhook, cluster.clock);
+    const rebalancing::History no_moves;
+    for (const ModelPod* pod : cluster.podsOn("a")) {
+      const auto verdict_on = [&](const snapshot::Snapshot& seen) {
+        return drains::reviewEviction(rebalancing::MoveRules(seen, cluster.config, no_moves),
+                                      pod->object, drains::recordedAttempts(*pod->object))
+            .message;
+      };
+      EXPECT_EQ(verdict_on(view.snapshotFor(pod->object)), verdict_on(whole));
+    }
+  }
+};
 
 // Two nodes are drained at overlapping times, while the leader changes and Deployments are scaled
 // up or rolled out.
@@ -410,6 +383,7 @@ TEST_P(RandomDrains, EveryDeploymentKeepsAReadyPod) {
     if (random() % 8 == 0) cluster.killLeader();
     if (random() % 8 == 0 && step < 15) ++all[random() % all.size()]->replicas;
     if (step < all.size() && random() % 2 == 0) ++all[step]->revision;
+    expectSameVerdictsOnPartialView();
     cluster.drain("a");
     if (step >= second_drain) cluster.drain("b");
     for (const ModelWorkload* each : all) {

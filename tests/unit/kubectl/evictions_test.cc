@@ -306,6 +306,17 @@ TEST_F(Evictions, ThePlanNamesEveryUnprotectedReplicaOfALabelledNamespace) {
               ElementsAre(HasSubstr("default/e (NoDeployment), default/web-h-1 (NoSurge)")));
 }
 
+TEST_F(Evictions, ThePlanNamesStatefulSetsAndPodsWhoseBudgetAllowsTheirEviction) {
+  addSingleReplica("Recreate");
+  add("{kind: Pod, spec: {containers: [{name: main}]}, metadata: {name: db-0, ownerReferences: "
+      "[{apiVersion: apps/v1, kind: StatefulSet, controller: true, name: db, uid: db}]}}");
+  add("{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: all}, "
+      "spec: {maxUnavailable: 1, selector: {}}, "
+      "status: {disruptionsAllowed: 1, currentHealthy: 2, desiredHealthy: 1, expectedPods: 2}}");
+  EXPECT_THAT(surgeStatus().notes,
+              ElementsAre(HasSubstr("default/db-0 (NoDeployment), default/web-h-1 (NoSurge)")));
+}
+
 TEST_F(Evictions, ABlockedPodWaitsForAnEvictionWhileTheWebhookWorks) {
   addSingleReplica("RollingUpdate");
   add(R"(

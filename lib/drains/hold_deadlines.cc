@@ -1,0 +1,98 @@
+#include "drains/hold_deadlines.h"
+
+#include <algorithm>
+
+#include "config/go_duration.h"
+#include "conventions/spot_notice.h"
+#include "drains/surge_health.h"
+
+namespace stowage::drains {
+namespace {
+
+const kubeapi::Condition* conditionWith(const std::vector<kubeapi::Condition>& conditions,
+                                        const char* type, std::string_view status) {
+  const kubeapi::Condition* found = kubeapi::findCondition(conditions, type);
+  return found != nullptr && found->status.view() == status ? found : nullptr;
+}
+
+// A termination handler can announce an interruption in the middle of a voluntary removal.
+bool hasInterruptionTaint(const kubeapi::Node& node) {
+  return std::ranges::any_of(node.taints, [](const kubeapi::Taint& taint) {
+    return taint.key.view() == "aws-node-termination-handler/spot-itn" ||
+           taint.key.view() == "cloud.google.com/impending-node-termination";
+  });
+}
+
+// Karpenter sets DisruptionReason when it chooses to remove a node, and not at an interruption. It
+// evicts only after deleting the NodeClaim, so an earlier eviction comes from somebody else.
+const kubeapi::NodeClaim* voluntaryRemovalOf(const MoveRules& rules, const kubeapi::Node& node) {
+  for (const kubeapi::NodeClaimPtr& claim : rules.snapshot().node_claims) {
+    if (claim->node_name == node.meta.name &&
+        (claim->meta.deletion_time || node.meta.deletion_time) &&
+        conditionWith(claim->conditions, "DisruptionReason", "True") != nullptr &&
+        !hasInterruptionTaint(node))
+      return claim.get();
+  }
+  return nullptr;
+}
+
+std::optional<base::WallTime> terminationOf(const kubeapi::NodeClaim& claim, base::WallTime since) {
+  const auto period = config::parseGoDuration(claim.termination_grace_period.view());
+  if (claim.termination_time || !period) return claim.termination_time;
+  return claim.meta.deletion_time.value_or(since) +
+         std::clamp<base::Duration>(*period, {}, std::chrono::years(1));
+}
+
+bool isLaunching(const kubeapi::NodeClaim& claim, base::WallTime now) {
+  if (claim.meta.deletion_time || conditionWith(claim.conditions, "Launched", "False") != nullptr)
+    return false;
+  const kubeapi::Condition* initialized = conditionWith(claim.conditions, "Initialized", "True");
+  return initialized == nullptr || initialized->last_transition_time > now - kTimeToUseNewNode;
+}
+
+std::optional<base::WallTime> bindingTimeOf(const kubeapi::Pod& pod) {
+  const kubeapi::Condition* scheduled =
+      conditionWith(pod.status.conditions, "PodScheduled", "True");
+  if (scheduled != nullptr && scheduled->last_transition_time)
+    return scheduled->last_transition_time;
+  return pod.status.start_time ? pod.status.start_time : pod.meta.creation_time;
+}
+
+}  // namespace
+
+// A pod that is still held when its node disappears would lose its graceful stop.
+base::WallTime holdDeadline(const MoveRules& rules, const kubeapi::Pod& pod, base::WallTime since) {
+  const std::optional<base::Duration>& timeout = rules.config().start_first.hold_timeout;
+  const kubeapi::NodePtr node = rules.node(pod.spec.node_name);
+  const auto grace = std::clamp<std::chrono::seconds>(
+      std::chrono::seconds(pod.spec.termination_grace_seconds), {}, std::chrono::years(1));
+  if (const kubeapi::NodeClaim* claim = voluntaryRemovalOf(rules, *node)) {
+    const base::WallTime deadline = since + timeout.value_or(kKarpenterHoldTimeout);
+    const auto termination = terminationOf(*claim, since);
+    return termination ? std::min<base::WallTime>(deadline, std::max(*termination, since) - grace)
+                       : deadline;
+  }
+  const base::WallTime deadline = since + timeout.value_or(kDefaultHoldTimeout);
+  const auto notice = conventions::spotNoticeOf(*node);
+  if (!notice) return deadline;
+  if (*notice < std::chrono::minutes(1)) return since;
+  // Karpenter deletes the Node at the notice, and evicts some of its pods only later.
+  const base::WallTime noticed = std::min(since, node->meta.deletion_time.value_or(since));
+  return std::min<base::WallTime>(deadline, noticed + *notice - grace - kSpotMargin);
+}
+
+bool hasStalled(const MoveRules& rules, const kubeapi::Pod& pod, base::WallTime since,
+                std::span<const kubeapi::PodPtr> replacements) {
+  const base::WallTime now = rules.snapshot().taken;
+  if (rules.config().start_first.hold_timeout || now < since + kDefaultHoldTimeout) return false;
+  const base::Duration allowance = std::max(kDefaultHoldTimeout, 2 * observedStartTime(pod));
+  return std::ranges::none_of(replacements, [&](const kubeapi::PodPtr& each) {
+    if (!each->spec.node_name.empty()) return bindingTimeOf(*each) > now - allowance;
+    // A scheduler must first have had the chance to bind a pod that replaces an evicted surge pod.
+    if (each->meta.creation_time > now - kMaxWaitForCreation) return true;
+    return std::ranges::any_of(rules.snapshot().node_claims,
+                               [&](const auto& claim) { return isLaunching(*claim, now); });
+  });
+}
+
+}  // namespace stowage::drains

@@ -1,0 +1,198 @@
+// Holds while nodes are lost, watches are late, and calls or writes fail.
+#include <gmock/gmock.h>
+
+#include "base/text.h"
+#include "testing/rebalancing/holds_fixture.h"
+
+namespace stowage::testing {
+namespace {
+
+using namespace std::chrono_literals;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using HoldFailures = Holds;
+
+TEST_F(HoldFailures, TheSurgePodOutlivesADeletedNodeUntilItsDeploymentWantsNoPod) {
+  ModelWorkload& held = withoutBudget("held");
+  deploy("blocked");
+  cordon();
+  run(10s, true);
+  cluster.removeNodeObject("a");
+  run(20min);
+  EXPECT_EQ(released(), 2);
+  held.replicas = 0;
+  run(20s);
+  EXPECT_TRUE(held.members.empty());
+}
+
+TEST_F(HoldFailures, TheSurgePodStaysWhileTheOldNodeIsUnreadyOrBeingDeleted) {
+  withoutBudget("web");
+  cordon();
+  run(10s, true);
+  editNode("a", [](kubeapi::Node& node) { node.conditions.at(0).status = "Unknown"; });
+  cordon(false);
+  run(1min);
+  EXPECT_EQ(released(), 1);
+  editNode("a", [&](kubeapi::Node& node) {
+    node.conditions.at(0).status = "True";
+    node.meta.deletion_time = cluster.clock.wallNow();
+  });
+  run(20min);
+  EXPECT_EQ(released(), 1);
+}
+
+TEST_F(HoldFailures, TheSurgePodOfAnAbortedDrainIsProtectedInTheNextOne) {
+  const ModelWorkload& web = withoutBudget("web");
+  cordon();
+  cluster.drain("a");
+  run(2min);
+  close(web.members.at(1)->node());
+  for (auto time = 0s; time < 30s; time += 5s) {
+    EXPECT_EQ(ask(web, 1), Verdict::kHeld);
+    run(kTick);
+  }
+  EXPECT_EQ(ask(web, 1), Verdict::kAllowed);
+  for (const char* name : {"a", "b", "c"}) close(name, false);
+  run(3min);
+  EXPECT_EQ(web.members.size(), 1U);
+}
+
+TEST_F(HoldFailures, AnEvictorThatRetriesEveryTwoMinutesCausesNoOutage) {
+  withoutBudget("web").startup = 100s;
+  cordon();
+  cluster.drain("a");
+  run(2min);
+  run(10s, true);
+  EXPECT_TRUE(cluster.podsOn("a").empty());
+}
+
+TEST_F(HoldFailures, CordonsThatTheWatchHasNotShownAreReadOnce) {
+  const ModelWorkload& web = withoutBudget("web");
+  const ModelWorkload& pair = withoutBudget("pair", {"a", "b"});
+  cluster.watches_frozen = true;
+  close("a");
+  close("b");
+  EXPECT_EQ(ask(web), Verdict::kHeld);
+  EXPECT_EQ(ask(pair), Verdict::kHeld);
+  EXPECT_EQ(cluster.webhook->node_reads, 2);
+}
+
+TEST_F(HoldFailures, AWatchThatNeverCatchesUpDoesNotBlockADrain) {
+  const ModelWorkload& web = withoutBudget("web");
+  cluster.watches_frozen = true;
+  cordon();
+  EXPECT_EQ(heldFor(web), 30s);
+}
+
+TEST_F(HoldFailures, AFloodOfRequestsCausesFewReadsAndOneWrite) {
+  const ModelWorkload& web = withoutBudget("web");
+  for (int i = 0; i < 80; ++i) EXPECT_EQ(ask(web), Verdict::kAllowed);
+  EXPECT_EQ(cluster.webhook->node_reads, 50);
+  cordon();
+  cluster.watches_frozen = true;
+  for (int i = 0; i < 50; ++i) EXPECT_EQ(ask(web), Verdict::kHeld);
+  EXPECT_EQ(cluster.patches, 1);
+}
+
+TEST_F(HoldFailures, OnlyAnUncordonRestartsAHoldWhoseAnnotationWasRemoved) {
+  const ModelWorkload& web = withoutBudget("web");
+  const auto remove = [](kubeapi::Pod& pod) { pod.meta.annotations = {}; };
+  cluster.rebalancer_hangs = true;
+  cordon();
+  run(25s, true);
+  cluster.edit(*web.members[0], remove);
+  EXPECT_EQ(heldFor(web), 10s);
+  cordon(false);
+  cluster.edit(*web.members[0], remove);
+  run(kTick);
+  cordon();
+  EXPECT_EQ(heldFor(web), 30s);
+}
+
+TEST_F(HoldFailures, NoSingleFailedWriteEndsAHold) {
+  cordon();
+  for (int write = 1; write <= 3; ++write) {
+    withoutBudget("web" + std::to_string(write));
+    cluster.failed_patch = cluster.patches + write;
+    run(45s, true);
+    EXPECT_TRUE(cluster.podsOn("a").empty()) << write;
+  }
+}
+
+TEST_F(HoldFailures, AHoldOutlastsAnAdmissionWebhookThatIsDown) {
+  withoutBudget("released");
+  cordon();
+  run(10s, true);
+  withoutBudget("unrecorded");
+  cluster.admission_down = true;
+  run(45s, true);
+  cluster.admission_down = false;
+  run(45s, true);
+  EXPECT_TRUE(cluster.podsOn("a").empty());
+}
+
+TEST_F(HoldFailures, AForbiddenWriteEndsTheHoldAtTheNextAttempt) {
+  const ModelWorkload& web = withoutBudget("web");
+  cluster.may_annotate = false;
+  cordon();
+  EXPECT_EQ(ask(web), Verdict::kHeld);
+  EXPECT_THAT(cluster.askWebhook(*web.members[0]).message, HasSubstr("a policy denies it"));
+}
+
+TEST_F(HoldFailures, ASlowPlanDelaysNoRelease) {
+  cluster.plans_slowly = true;
+  configure("DryRun");
+  withoutBudget("web");
+  cordon();
+  run(45s, true);
+  EXPECT_TRUE(cluster.podsOn("a").empty());
+  configure("Enabled");
+  for (const int plans : {0, 1}) {
+    cluster.slow_plan();
+    run(kTick);
+    EXPECT_EQ(metric("rebalancer_plans_total"), plans) << "the first plan has outdated settings";
+  }
+}
+
+TEST_F(HoldFailures, TheSecondRestartOfTheSurgePodLeadsToAFreshPod) {
+  ModelWorkload& web = withoutBudget("web");
+  web.second_pod = ModelWorkload::SecondPod::kCrashes;
+  cordon();
+  EXPECT_EQ(heldFor(web), 2 * kTick + 10s + 20s);
+  cluster.drain("a");
+  cluster.run(kTick + web.startup);
+  ASSERT_EQ(web.members.size(), 1U);
+  EXPECT_TRUE(web.members[0]->ready);
+  EXPECT_THAT(notHeldEvents(), ElementsAre(HasSubstr("keeps crashing")));
+}
+
+TEST_F(HoldFailures, APauseUntilTheDeadlineIsTheSignalOfAnOlderLeader) {
+  const ModelWorkload& web = withoutBudget("web");
+  cordon();
+  EXPECT_EQ(ask(web), Verdict::kHeld);
+  cluster.edit(*web.members[0], [&](kubeapi::Pod& pod) {
+    pod.meta.annotations.set(snapshot::kNoReleaseBefore,
+                             base::formatTime(cluster.clock.wallNow() + 90s));
+  });
+  EXPECT_EQ(ask(web), Verdict::kTimedOut);
+}
+
+TEST_F(HoldFailures, TheLeaderReportsOnlyTheEvictionOfALastReadyPod) {
+  cluster.add(makePod("db").owner("StatefulSet", "db").cpu("1").edit(), {"a", "a"});
+  withoutBudget("pair", {"a", "b"});
+  cordon();
+  cluster.terminate(*withoutBudget("deleted").members[0]);
+  cluster.drain("a");
+  ModelPod& missed = *withoutBudget("missed").members[0];
+  cluster.edit(missed, [&](kubeapi::Pod& pod) {
+    pod.status.conditions.push_back(
+        {"DisruptionTarget", "True", "EvictionByEvictionAPI", "", cluster.clock.wallNow()});
+  });
+  cluster.terminate(missed);
+  EXPECT_THAT(notHeldEvents(), ElementsAre(HasSubstr("StatefulSet"), HasSubstr("did not reach")));
+  EXPECT_EQ(metric("eviction_webhook_outages_total", "cause=unprotected"), 1);
+  EXPECT_EQ(metric("eviction_webhook_outages_total", "cause=error"), 1);
+}
+
+}  // namespace
+}  // namespace stowage::testing

@@ -1,0 +1,175 @@
+// Which pods are held or delayed, and for how long.
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+#include "base/text.h"
+#include "kubeapi/decode.h"
+#include "testing/rebalancing/holds_fixture.h"
+
+namespace stowage::testing {
+namespace {
+
+using namespace std::chrono_literals;
+using HoldLimits = Holds;
+
+TEST_F(HoldLimits, MinReadySecondsIsAwaitedWithinTheDeadline) {
+  ModelWorkload& web = withoutBudget("web");
+  ModelWorkload& patient = withoutBudget("patient");
+  web.min_ready = 40s;
+  patient.min_ready = 5min;
+  cordon();
+  EXPECT_EQ(heldFor(web), 2 * kTick + web.startup + 40s);
+  EXPECT_EQ(heldFor(patient), 90s);
+  EXPECT_EQ(ask(patient), Verdict::kAllowed) << "a ready pod is left";
+  EXPECT_EQ(metric("eviction_webhook_holds_total"), 2);
+}
+
+TEST_F(HoldLimits, AllNamespacesHoldsSystemPodsThatNoBudgetBlocks) {
+  cluster.configure(
+      "allNamespaces: true\nstartFirst: {enabled: true}\nleaderElection: {resourceNamespace: "
+      "stowage}");
+  cordon();
+  for (const std::string name : {"kube-system", "stowage", "opted-out", "kyverno"}) {
+    cluster.setNamespace(name, name == "opted-out" ? labels({{"stowage.dev/rebalance", "false"}})
+                                                   : kubeapi::Labels());
+    const ModelWorkload& workload =
+        withoutBudget(makePod(name).ns(name).label("k8s-app", "coredns"));
+    EXPECT_EQ(heldFor(workload) > 0s, name == "kyverno") << name;
+    EXPECT_EQ(ask(workload), Verdict::kAllowed) << name;
+  }
+  const ModelWorkload& blocked = deploy(makePod("blocked").ns("kyverno"));
+  EXPECT_EQ(ask(blocked), Verdict::kAllowed);
+  run(20s);
+  EXPECT_EQ(blocked.members.size(), 1U);
+}
+
+TEST_F(HoldLimits, OnlyAHostPathThatIsReadOnlyOrASocketIsIgnored) {
+  cordon();
+  const auto verdict_with = [&](const char* source, bool init_only_reads) {
+    const std::string json = fmt::format(R"({{"metadata":{{"name":"a"}},"spec":{{
+        "volumes":[{{"name":"host","hostPath":{}}}],
+        "initContainers":[{{"name":"i","volumeMounts":[{{"name":"host","readOnly":{}}}]}}],
+        "containers":[{{"name":"c","volumeMounts":[{{"name":"host","readOnly":true}}]}}]}}}})",
+                                         source, init_only_reads);
+    PodBuilder pod = makePod("web" + std::to_string(cluster.workloads.size()));
+    pod.edit().spec.local_volumes =
+        kubeapi::Decoder<kubeapi::Pod>().object(json).value()->spec.local_volumes;
+    const ModelWorkload& workload = withoutBudget(pod);
+    heldFor(workload);
+    return ask(workload);
+  };
+  EXPECT_EQ(verdict_with(R"({"path":"/etc/localtime"})", true), Verdict::kAllowed);
+  EXPECT_EQ(verdict_with(R"({"path":"/run/agent","type":"Socket"})", false), Verdict::kAllowed);
+  EXPECT_EQ(verdict_with(R"({"path":"/run/agent.sock"})", false), Verdict::kAllowed);
+  EXPECT_EQ(verdict_with(R"({"path":"/data"})", false), Verdict::kUnprotected);
+}
+
+// The open nodes have capacity for one more pod.
+class SpareReplicas : public Holds {
+ protected:
+  SpareReplicas() {
+    cluster.setNode(makeNode("b").cpu("3").memory("32Gi"));
+    cluster.setNode(makeNode("c").cpu("1").memory("32Gi"));
+    cordon();
+  }
+
+  ModelWorkload& pair_ = withoutBudget("pair", {"a", "b"});
+  ModelWorkload& single_ = withoutBudget("single");
+};
+
+TEST_F(SpareReplicas, WaitUntilTheLastReplicaHasItsPlace) {
+  EXPECT_EQ(ask(pair_), Verdict::kHeld);
+  EXPECT_EQ(ask(single_), Verdict::kHeld);
+  cluster.run(2s, 1s);
+  EXPECT_EQ(single_.members.at(1)->node(), Symbol("b"));
+  EXPECT_EQ(ask(pair_), Verdict::kAllowed);
+}
+
+TEST_F(SpareReplicas, DoNotGetThePlaceOfACrashingSurgePod) {
+  single_.second_pod = ModelWorkload::SecondPod::kCrashes;
+  for (auto time = 0s; time < 45s; time += 1s) {
+    cluster.drain("a");
+    cluster.tick(1s);
+  }
+  EXPECT_TRUE(cluster.podsOn("a").empty());
+  cluster.run(1min);
+  EXPECT_TRUE(single_.members.at(0)->ready);
+}
+
+TEST_F(SpareReplicas, WaitForAtMostTenSeconds) { EXPECT_EQ(heldFor(pair_), 10s); }
+
+TEST_F(SpareReplicas, DoNotWaitIfAllPodsFit) {
+  cluster.setNode(makeNode("d").cpu("500m").memory("32Gi"));
+  EXPECT_EQ(ask(pair_), Verdict::kAllowed);
+}
+
+TEST_F(SpareReplicas, DoNotWaitOnASpotNode) {
+  labelNode("karpenter.sh/capacity-type", "spot");
+  EXPECT_EQ(ask(pair_), Verdict::kAllowed);
+}
+
+TEST_F(SpareReplicas, DoNotWaitForAPodThatCannotBeHeld) {
+  single_.allows_surge = false;
+  EXPECT_EQ(ask(pair_), Verdict::kAllowed);
+}
+
+class KarpenterHolds : public Holds {
+ protected:
+  KarpenterHolds() {
+    cordon(true, "karpenter.sh/disrupted");
+    cluster.registry_down = true;
+    const std::string json = R"({"metadata":{"name":"a","deletionTimestamp":")" +
+                             base::formatTime(cluster.clock.wallNow()) +
+                             R"("},"spec":{"terminationGracePeriod":"48h"},"status":{"nodeName":"a",
+        "conditions":[{"type":"DisruptionReason","status":"True","reason":"Underutilized"}]}})";
+    *claim_ = *kubeapi::Decoder<kubeapi::NodeClaim>().object(json).value();
+    cluster.node_claims = {claim_, std::make_shared<kubeapi::NodeClaim>()};
+  }
+  // Its surge pod waits for the node of the second NodeClaim.
+  ModelWorkload& pending(const std::string& name) {
+    return withoutBudget(makePod(name).nodeSelector("pool", "new"));
+  }
+
+  const std::shared_ptr<kubeapi::NodeClaim> claim_ = std::make_shared<kubeapi::NodeClaim>();
+};
+
+TEST_F(KarpenterHolds, APendingPodWaitsLongerOnlyWhileANodeIsLaunching) {
+  EXPECT_EQ(heldFor(pending("web")), 10min);
+  cluster.node_claims.pop_back();
+  EXPECT_EQ(heldFor(pending("api")), 90s);
+}
+
+TEST_F(KarpenterHolds, ABoundPodGetsNinetySecondsOrTwiceItsUsualTime) {
+  EXPECT_EQ(heldFor(withoutBudget("web")), 2 * kTick + 90s);
+  const ModelWorkload& slow = withoutBudget("slow");
+  cluster.edit(*slow.members[0],
+               [](kubeapi::Pod& pod) { pod.status.start_time = *pod.meta.creation_time - 2min; });
+  EXPECT_EQ(heldFor(slow), 2 * kTick + 4min);
+}
+
+TEST_F(KarpenterHolds, TheTerminationDeadlineLeavesTimeToStop) {
+  claim_->termination_grace_period = "3m";
+  EXPECT_EQ(heldFor(pending("web")), 3min - 30s);
+  claim_->termination_time = cluster.clock.wallNow() + 1min;
+  EXPECT_EQ(heldFor(pending("api")), 30s);
+}
+
+TEST_F(KarpenterHolds, ASpotNodeKeepsItsShortLimitUnlessTheRemovalIsVoluntary) {
+  labelNode("cloud.google.com/gke-spot", "true");
+  EXPECT_EQ(heldFor(pending("web")), 10min);
+  claim_->conditions.clear();
+  EXPECT_EQ(ask(pending("api")), Verdict::kUnprotected);
+}
+
+TEST_F(KarpenterHolds, AnEvictionBeforeKarpentersOwnKeepsNinetySeconds) {
+  claim_->meta.deletion_time.reset();
+  EXPECT_EQ(heldFor(pending("web")), 90s);
+}
+
+TEST_F(KarpenterHolds, AHoldTimeoutThatTheUserHasSetApplies) {
+  configure("Disabled", "enabled: true, holdTimeout: 90s");
+  EXPECT_EQ(heldFor(pending("web")), 90s);
+}
+
+}  // namespace
+}  // namespace stowage::testing
