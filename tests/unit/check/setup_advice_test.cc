@@ -103,7 +103,9 @@ TEST_F(SetupAdvice, ListsEveryReplicaThatWouldRunTwiceBeforeTheCommand) {
   deploy("shop", "recreated", 1, "Recreate");
   deploy("out", "web");
   deploy("gmp-system", "rules");
-  EXPECT_LT(advice().find(": shop/a, shop/b, shop/c, shop/d, shop/e\n"), advice().find("helm "))
+  EXPECT_LT(advice().find(": gmp-system/rules, shop/a, shop/aws-cluster-autoscaler, shop/b, "
+                          "shop/c, shop/d, shop/e\n"),
+            advice().find("helm "))
       << advice();
 }
 
