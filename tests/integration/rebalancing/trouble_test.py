@@ -286,6 +286,8 @@ class Trouble(unittest.TestCase):
         granted = [cluster.api.must("GET", path)["rules"] for path in roles]
         kept = [rule for rule in granted[0] if rule["resources"] not in CONTROLLER_RULES]
         self.assertEqual(len(kept), len(granted[0]) - len(CONTROLLER_RULES) - 1)  # gangs read Jobs, too
+        # Placement reads StatefulSets under a rule of its own, which such a release lacks as well.
+        kept = [rule for rule in kept if "statefulsets" not in rule["resources"]]
         self.addCleanup(put, *granted)
         put(kept, [])
         wait_for(
