@@ -61,7 +61,8 @@ class SetupAdvisor {
     const rebalancing::MoveRules rules(snapshot_, config, history);
     std::set<std::string> names;
     for (const kubeapi::PodPtr& pod : snapshot_.objects.all<kubeapi::Pod>()) {
-      if (!snapshot::isActive(*pod) || !(rules.hasOptedIn(*pod) || rules.isSelectedForHolds(*pod))) continue;
+      if (!snapshot::isActive(*pod) || !(rules.hasOptedIn(*pod) || rules.isSelectedForHolds(*pod)))
+        continue;
       const auto refusal = rules.whyNotHeld(*pod);
       // A paused rollout will be resumed, and the scheduler can read what this user cannot.
       if (refusal && refusal->cause != ReleaseCause::kRollout &&

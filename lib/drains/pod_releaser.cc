@@ -208,7 +208,8 @@ PodReleaser::Undo PodReleaser::review(const MoveRules& rules, const ReleasedPod&
 
 void PodReleaser::endHold(const kubeapi::Pod& pod, HoldFailure failure) {
   std::optional<EvictionAttempts> attempts = recordedAttempts(pod);
-  if (attempts && std::exchange(attempts->failure, failure) != failure) reportFailure(pod, patch(pod, attemptsPatch(pod, attempts)));
+  if (attempts && std::exchange(attempts->failure, failure) != failure)
+    reportFailure(pod, patch(pod, attemptsPatch(pod, attempts)));
 }
 
 bool PodReleaser::isOverdue(const kubeapi::Pod& pod) const {
