@@ -34,6 +34,9 @@ void fillCache(const snapshot::ClusterObjects& objects, scheduling::ClusterCache
   for (const auto& each : objects.all<kubeapi::PersistentVolume>()) cache.setStorage(added(each));
   for (const auto& each : objects.all<kubeapi::ReplicaSet>()) cache.setWorkload(added(each));
   for (const auto& each : objects.all<kubeapi::StatefulSet>()) cache.setWorkload(added(each));
+  for (const auto& pod : objects.all<kubeapi::Pod>()) {
+    if (pod->spec.node_name.empty() && snapshot::isActive(*pod)) cache.nodeBound().onAbsentPod(pod);
+  }
   cache.nodeBound().update();
 }
 
@@ -45,9 +48,13 @@ void checkNodeBoundPods(const snapshot::Snapshot& snapshot, std::vector<CheckFin
   for (placement::NodeIndex node = 0; node < cache.nodeCount(); ++node) {
     if (!bound.roomOn(node).isShort()) continue;
     const base::Symbol& name = cache.nodeAt(node).name;
-    for (const auto& [key, expected] : bound.expected().on(name))
-      names.insert(fmt::format("{} {}/{} on {}", key.kind.view(), key.ns.view(), key.name.view(),
-                               name.view()));
+    for (const auto& [key, expected] : bound.expected().on(name)) {
+      const std::string workload =
+          key.kind.empty()
+              ? snapshot::workloadNameOf(expected.workload->example())
+              : fmt::format("{} {}/{}", key.kind.view(), key.ns.view(), key.name.view());
+      names.insert(workload + " on " + name.str());
+    }
     for (const scheduling::BoundPods& pods : bound.podsOn(node)) {
       for (const scheduling::CachedPod* pod : pods.running)
         names.insert(snapshot::workloadNameOf(*pod->pod) + " on " + name.str());
@@ -55,8 +62,8 @@ void checkNodeBoundPods(const snapshot::Snapshot& snapshot, std::vector<CheckFin
   }
   if (names.empty()) return;
   out.push_back({Severity::kNote, "node-bound-pods",
-                 fmt::format("some pods can run on only one node, which has too little room for "
-                             "them to restart or to request a quarter more: {}",
+                 fmt::format("some pods can run on only one node, which lacks the room for them "
+                             "all to restart with a quarter more requests: {}",
                              input::firstFewNames({names.begin(), names.end()})),
                  "restart other pods of that node before you change these workloads, or give them "
                  "a PriorityClass above their neighbours (docs/guides/placement.md)"});

@@ -2,12 +2,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "explain/causes/neighbours.h"
 #include "explain/object_text.h"
 #include "explain/workload.h"
 #include "shell/command.h"
+#include "snapshot/pod_moves.h"
 
 namespace stowage::explain {
 namespace {
@@ -48,10 +48,12 @@ Remedy moveAway(const StuckPod& stuck, const kubeapi::Node& from, NeighbourMove 
 Remedies movesFrom(const StuckPod& stuck, const NodeFacts& node,
                    const std::vector<Shortage>& lacks) {
   // Other pods have an identity, or work that would be lost.
-  constexpr std::array<std::string_view, 1> kKinds = {"ReplicaSet"};
+  const auto may_move = [](const Pod& pod, const auto& /*others*/) {
+    return snapshot::isControlledBy(pod, "ReplicaSet");
+  };
   constexpr std::size_t kMaxMoves = 3;
   Remedies moves;
-  for (NeighbourMove& move : neighboursToMove(stuck, node, lacks, kKinds, kMaxMoves))
+  for (NeighbourMove& move : neighboursToMove(stuck, node, lacks, may_move, kMaxMoves))
     moves.push_back(moveAway(stuck, *node.node, std::move(move)));
   return moves;
 }

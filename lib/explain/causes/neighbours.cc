@@ -6,8 +6,6 @@
 #include "conventions/pod_marks.h"
 #include "explain/bound_pods.h"
 #include "explain/sandbox.h"
-#include "kubeapi/owners.h"
-#include "snapshot/pod_moves.h"
 
 namespace stowage::explain {
 namespace {
@@ -30,18 +28,8 @@ bool isGuardedByBudget(const ClusterFacts& facts, const PodPtr& pod,
       });
 }
 
-// Two pods of a StatefulSet may be most of a quorum.
-bool isSecondOfStatefulSet(const Pod& pod, const std::vector<NeighbourMove>& moves) {
-  return snapshot::isControlledBy(pod, "StatefulSet") &&
-         std::ranges::any_of(moves, [&](const NeighbourMove& move) {
-           return snapshot::controllerKeyOf(*move.pod) == snapshot::controllerKeyOf(pod);
-         });
-}
-
-bool canMoveAway(const Pod& pod, std::span<const std::string_view> kinds) {
-  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
-  return owner != nullptr && std::ranges::count(kinds, owner->kind.view()) > 0 &&
-         !pod.meta.deletion_time && conventions::volumeWithData(pod) == nullptr &&
+bool canMoveAway(const Pod& pod) {
+  return !pod.meta.deletion_time && conventions::volumeWithData(pod) == nullptr &&
          !conventions::optOutOf(pod, std::nullopt).has_value();
 }
 
@@ -103,16 +91,14 @@ std::vector<PodPtr> podsInTheWay(const NodeFacts& node, const std::vector<Shorta
 
 std::vector<NeighbourMove> neighboursToMove(const StuckPod& stuck, const NodeFacts& node,
                                             const std::vector<Shortage>& lacks,
-                                            std::span<const std::string_view> kinds,
-                                            std::size_t max_moves) {
+                                            const MayMove& may_move, std::size_t max_moves) {
   constexpr std::size_t kMaxFailedTries = 16;
   Sandbox box(stuck.cluster, stuck.pod, node);
   std::vector<NeighbourMove> moves;
   std::size_t failed = 0;
   for (const PodPtr& pod : podsInTheWay(node, lacks)) {
     if (moves.size() == max_moves || failed == kMaxFailedTries) break;
-    if (!canMoveAway(*pod, kinds) || isGuardedByBudget(stuck.facts, pod, moves) ||
-        isSecondOfStatefulSet(*pod, moves))
+    if (!canMoveAway(*pod) || isGuardedByBudget(stuck.facts, pod, moves) || !may_move(*pod, moves))
       continue;
     std::optional<NeighbourMove> move = moveOfNeighbour(stuck, pod);
     if (!move) {

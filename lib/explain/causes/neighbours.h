@@ -1,7 +1,7 @@
 // Finds the pods that could leave a full node, to make room for a pod that can run only there.
 #pragma once
 
-#include <span>
+#include <functional>
 #include <vector>
 
 #include "explain/causes/causes.h"
@@ -20,11 +20,13 @@ struct NeighbourMove {
   Remedy remedy;  // It has the changes of the objects, but no text.
 };
 
-// Considers only pods whose controller has one of the `kinds`. Returns no moves if `max_moves`
-// cannot free enough capacity.
+// Says whether a pod may move in addition to the others.
+using MayMove = std::function<bool(const kubeapi::Pod&, const std::vector<NeighbourMove>& others)>;
+
+// Returns no moves if `max_moves` cannot free enough capacity. Local data, opt-outs and budgets
+// always keep a pod.
 std::vector<NeighbourMove> neighboursToMove(const StuckPod& stuck, const NodeFacts& node,
                                             const std::vector<Shortage>& lacks,
-                                            std::span<const std::string_view> kinds,
-                                            std::size_t max_moves);
+                                            const MayMove& may_move, std::size_t max_moves);
 
 }  // namespace stowage::explain

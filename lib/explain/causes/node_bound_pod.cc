@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <set>
 
@@ -47,18 +46,43 @@ std::vector<std::string> namesOfMoved(const std::vector<NeighbourMove>& moves) {
   return names;
 }
 
-std::string outagesOfMoves(const std::vector<NeighbourMove>& moves, const ClusterFacts& facts) {
-  const auto keeps_serving = [&](const kubeapi::PodPtr& pod) {
-    return snapshot::countsAsReady(*pod) &&
-           std::ranges::count(moves, pod, &NeighbourMove::pod) == 0;
+// Returns whether the pod's workload keeps a ready pod while it and the others move.
+bool workloadStaysUp(const kubeapi::Pod& moved, const std::vector<NeighbourMove>& others,
+                     const ClusterFacts& facts) {
+  return std::ranges::any_of(podsOfWorkload(facts.objects().all<kubeapi::Pod>(), moved),
+                             [&](const kubeapi::PodPtr& pod) {
+                               return pod.get() != &moved && snapshot::countsAsReady(*pod) &&
+                                      std::ranges::count(others, pod, &NeighbourMove::pod) == 0;
+                             });
+}
+
+// Spare replicas of Deployments come first. Of a StatefulSet, two pods may be most of a quorum.
+std::vector<NeighbourMove> safestMoves(const StuckPod& stuck, const NodeFacts& node,
+                                       const std::vector<Shortage>& lacks) {
+  constexpr std::size_t kMaxNeighbours = 32;
+  const auto is_spare = [&](const kubeapi::Pod& pod, const std::vector<NeighbourMove>& others) {
+    return snapshot::isControlledBy(pod, "ReplicaSet") && workloadStaysUp(pod, others, stuck.facts);
   };
+  const auto is_replaced = [](const kubeapi::Pod& pod, const std::vector<NeighbourMove>& others) {
+    const auto is_sibling = [&](const NeighbourMove& move) {
+      return snapshot::controllerKeyOf(*move.pod) == snapshot::controllerKeyOf(pod);
+    };
+    return snapshot::isControlledBy(pod, "ReplicaSet") ||
+           (snapshot::isControlledBy(pod, "StatefulSet") &&
+            std::ranges::none_of(others, is_sibling));
+  };
+  if (auto moves = neighboursToMove(stuck, node, lacks, is_spare, kMaxNeighbours); !moves.empty())
+    return moves;
+  return neighboursToMove(stuck, node, lacks, is_replaced, kMaxNeighbours);
+}
+
+std::string outagesOfMoves(const std::vector<NeighbourMove>& moves, const ClusterFacts& facts) {
   // The text names pods, because redaction.h hides only those from other tenants.
   std::set<std::string> workloads;
   std::vector<std::string> down;
   for (const NeighbourMove& move : moves) {
     if (workloads.insert(snapshot::workloadNameOf(*move.pod)).second &&
-        std::ranges::none_of(podsOfWorkload(facts.objects().all<kubeapi::Pod>(), *move.pod),
-                             keeps_serving))
+        !workloadStaysUp(*move.pod, moves, facts))
       down.push_back(podName(*move.pod));
   }
   if (down.empty()) return {};
@@ -100,9 +124,6 @@ Remedy moveNeighbours(const std::vector<NeighbourMove>& moves, const ClusterFact
 }  // namespace
 
 std::optional<Cause> fullNodeOfNodeBoundPod(const StuckPod& stuck) {
-  constexpr std::array<std::string_view, 3> kKinds = {"ReplicaSet", "ReplicationController",
-                                                      "StatefulSet"};
-  constexpr std::size_t kMaxNeighbours = 32;
   if (stuck.only_sentence || stuck.facts.nodes().size() < 2) return std::nullopt;
   const NodeFacts* node = onlyNodeOf(*stuck.pod, stuck.facts);
   if (node == nullptr) return std::nullopt;
@@ -112,8 +133,7 @@ std::optional<Cause> fullNodeOfNodeBoundPod(const StuckPod& stuck) {
       finding->fit != placement::Fit::kUnschedulable)
     return std::nullopt;
   const std::vector<Shortage> lacks = shortagesOf(finding->facts);
-  const std::vector<NeighbourMove> moves =
-      neighboursToMove(stuck, *node, lacks, kKinds, kMaxNeighbours);
+  const std::vector<NeighbourMove> moves = safestMoves(stuck, *node, lacks);
   Cause cause;
   if (!moves.empty()) {
     cause.attempts.push_back({node, {moveNeighbours(moves, stuck.facts, name.view())}});

@@ -76,7 +76,7 @@ void ReplicaSpreads::addServices(const snapshot::ClusterObjects& objects) {
   scheduling::SelectorIndex<Members> index;
   for (PodSpread& each : pods_) {
     const kubeapi::Pod& pod = *each.pod_;
-    if (placed.siblingsOf(pod) != nullptr && each.podsOfController() > 1) continue;
+    if (scheduling::hasReplicatingController(pod) && each.podsOfController() > 1) continue;
     const bool needs_majority = scheduling::mayNeedMajority(pod);
     for (scheduling::ServiceReplicas& replicas :
          scheduling::serviceReplicasOf(pod, services, placed)) {

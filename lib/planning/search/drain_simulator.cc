@@ -42,6 +42,8 @@ bool isMoreUseful(const Refusal& one, const Refusal& other) {
   const auto can_be_relaxed = [](Cause cause) {
     return cause == Cause::kZones || cause == Cause::kPreference;
   };
+  // The hint for kReplicasTogether gives up redundancy, so a crowded node is named first.
+  if (one.cause == Cause::kCrowding && other.cause == Cause::kReplicasTogether) return true;
   return other.target == kNoNode || (can_be_relaxed(one.cause) && !can_be_relaxed(other.cause));
 }
 

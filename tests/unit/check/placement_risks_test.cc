@@ -35,5 +35,13 @@ TEST_F(PlacementRisks, AServiceWhosePodsShareANodeIsNamed) {
   EXPECT_THAT(text(), HasSubstr("all replicas of 1 workload: Service default/db"));
 }
 
+TEST_F(PlacementRisks, ThePendingPodOfAnOperatorIsNamed) {
+  auto pending = makePod("db-1").owner("Cluster", "db").cpu("2").requireNodeName("n1");
+  pending.edit().meta.owners.front().api_version = "example.com/v1";
+  objects_.put(pending.build());
+  objects_.put(makePod("web").cpu("3").node("n1").build());
+  EXPECT_THAT(text(), HasSubstr("Cluster default/db on n1"));
+}
+
 }  // namespace
 }  // namespace stowage::check

@@ -69,9 +69,10 @@ TEST_F(Causes, APodWithALocalVolumeIsToldWhichNeighboursToMove) {
   add(worker("n1"));
   add(worker("n2"));
   addLocalVolume(kHost, "n1");
-  add(makePod("bare").cpu("3").node("n1"));
+  add(makePod("cache-0").owner("StatefulSet", "cache").cpu("3").node("n1"));
   for (const char* name : {"a", "b", "c", "d"}) add(web(name, 1).cpu("250m").node("n1"));
-  EXPECT_THAT(textsOf(explainPod("db-0")), Contains(HasSubstr("workload of default/a is down")));
+  EXPECT_THAT(textsOf(explainPod("db-0")),
+              Contains(HasSubstr("workload of default/cache-0 is down")));
   add(web("e", 1).node("n2"));
   const Explanation found = explainPod("db-0");
   EXPECT_EQ(found.proposals.at(0).steps.at(0).command,

@@ -14,15 +14,16 @@ constexpr Exception kNewDaemonSet{"new DaemonSet",
 constexpr Exception kPodAffinity{"pod affinity",
                                  "the pod must join another pod, whose node is full"};
 constexpr Exception kLostVolume{"lost volume", "the node with the pod's volume was lost"};
-constexpr Exception kForgottenSize{
-    "forgotten size", "the scheduler restarted while a pod without a template was stopped"};
+constexpr Exception kForgottenSize{"forgotten size",
+                                   "a stopped pod has no template, and the scheduler restarted or "
+                                   "the pod has neither owner nor claim"};
 constexpr Exception kOnlyNodeIsFull{
     "only node is full", "the pod's neighbours came before it, or had room nowhere else"};
 constexpr Exception kAllNodesAreFull{
     "all nodes are full",
     "no node of the pod's zone, pool or cluster has its capacity and ports free"};
 constexpr Exception kNoSecondNode{"no second node",
-                                  "no other node fitted when the last replica was placed"};
+                                  "no other node had room when the last replica was placed"};
 
 bool isNegative(const Size& size) {
   constexpr double kRounding = -5e-4;
@@ -43,7 +44,7 @@ std::int32_t hostPortOf(const kubeapi::Pod& pod) {
 Witness::Witness(Player& player) : player_(player) {
   const Scenario& story = player.scenario();
   for (const Scenario::Node& node : story.nodes)
-    nodes_[node.node->meta.name] = {node.node, node.usable};
+    nodes_[node.node->meta.name] = {node.node, node.usable, node.usable};
   for (std::size_t i = 0; i < story.workloads.size(); ++i)
     workloads_[story.workloads[i].pod.meta.name] = i;
   player.cluster().watchPods([this](const auto& change) { onPodChange(change); });
@@ -134,7 +135,11 @@ bool Witness::wouldStarve(const Pod& pod, const Node& node) {
 // request a quarter more, and roll out one after another.
 bool Witness::leavesRoom(const Pod& pod, const Node& node) const {
   std::map<Symbol, Pod> dependents = node.dependents;
-  if (wouldDependOn(pod, node)) dependents[nameOf(pod)] = pod;
+  // A Job may prepare its new volume for a database.
+  const bool gets_local_volume = !pod.object->spec.volumes.empty() &&
+                                 volumeNodeOf(pod) == nullptr &&
+                                 allowedNodes(pod, &node).size() == 1;
+  if (gets_local_volume || wouldDependOn(pod, node)) dependents[nameOf(pod)] = pod;
   if (dependents.empty()) return true;
   Size left = node.free;
   if (!dependents.contains(nameOf(pod))) left.add(pod.size, -1);
@@ -149,7 +154,9 @@ bool Witness::leavesRoom(const Pod& pod, const Node& node) const {
     const Scenario::Workload& workload = workloadOf(dependent);
     const bool is_deployment = workload.kind == WorkloadKind::kDeployment;
     left.add(workload.requests, -1.25 * (is_deployment ? replicas_.at(dependent.workload) : 1));
-    if (is_deployment && workload.surges)
+    Size beside_two_pods = node.usable;
+    beside_two_pods.add(workload.requests, -2);
+    if (is_deployment && workload.surges && !isNegative(beside_two_pods))
       surge = {std::max(surge.cores, workload.requests.cores),
                std::max(surge.gib, workload.requests.gib)};
   }
@@ -207,6 +214,8 @@ void Witness::onPodChange(const ModelCluster::PodChange& change) {
     const Pod pod = podOf(change.after);
     if (pod.object->spec.node_selector.empty() || workloadOf(pod).kind == WorkloadKind::kJob)
       return;
+    if (pod.object->meta.owners.empty() && pod.object->spec.volumes.empty())
+      forgotten_.insert(pod.workload);
     const auto allowed = allowedNodes(pod, nullptr);
     if (allowed.size() == 1)
       nodes_.at(allowed.front()->object->meta.name).dependents[nameOf(pod)] = pod;

@@ -45,6 +45,7 @@ class Witness {
   };
   struct Node {
     kubeapi::NodePtr object;
+    Size usable;
     Size free;  // Terminating pods still count.
     std::vector<Pod> pods = {};
     // The pods that can run only here, by name. They stay in this map while they are stopped.
@@ -76,7 +77,7 @@ class Witness {
   // The workloads whose last pod joined all of its siblings, although it fitted elsewhere.
   std::set<std::size_t> missed_node_;
   std::set<std::size_t> missed_zone_;
-  // The workloads without a template that were stopped when the scheduler last restarted.
+  // The workloads of whose stopped pods the scheduler could know nothing.
   std::set<std::size_t> forgotten_;
 };
 

@@ -176,6 +176,7 @@ TEST_F(NodeBoundPods, ANewLocalVolumeNeedsRoomAndPrefersAnotherNodeInUse) {
     return wanting(millicores, "next").owner("StatefulSet", "next").claim("new");
   };
   EXPECT_EQ(nodeFor(next(6000)), "other");
+  EXPECT_EQ(nodeFor(wanting(6000, "initdb").owner("Job", "initdb").claim("new")), "other");
   harness().add(database("StatefulSet").claim("data-db-0"));
   EXPECT_EQ(nodeFor(next(1000)), "home");
   harness().add(wanting(100, "second").owner("Job", "second").node("other"));

@@ -110,5 +110,13 @@ TEST_F(ServiceReplicas, AFollowerDoesNotDrawAllReplicasToItsNode) {
   EXPECT_EQ(deploy(2, member("")).size(), 2U);
 }
 
+TEST_F(ServiceReplicas, AnOperatorsQuorumIsSeparatedInsideALargerService) {
+  for (const char* node : {"n2", "n3"}) {
+    for (const char* name : {"a", "b", "c"})
+      harness().add(member(std::string(name) + node).owner("PodSet", "brokers").node(node));
+  }
+  EXPECT_EQ(nodesOfThree([](PodBuilder& pod, auto) { pod.owner("PodSet", "controllers"); }), 3U);
+}
+
 }  // namespace
 }  // namespace stowage::testing

@@ -49,7 +49,8 @@ void NodeBoundPods::onStorageChange(const StorageChange& change) {
 void NodeBoundPods::onNodeChange() { staleness_ += 64; }
 
 void NodeBoundPods::update() {
-  const bool checks_all = staleness_ > 0 && ++staleness_ > cache_.nodeCount();
+  if (staleness_ > 0) ++staleness_;
+  const bool checks_all = staleness_ > cache_.nodeCount();
   if (checks_all) expected_.nodesChanged();
   expected_.update();
   if (!checks_all) return;
@@ -84,7 +85,9 @@ RoomNeed NodeBoundPods::needWithNewVolume(const kubeapi::Pod& pod) const {
     const StorageState::Claim* claim = cache_.storage().claim({pod.meta.ns, volume.claim_name});
     return claim == nullptr || claim->object->volume_name.empty();
   };
-  if (std::ranges::none_of(pod.spec.volumes, is_new) || isOfJobOrNode(pod)) return RoomNeed::kNone;
+  // A Job counts here, because it may prepare the volume for a database of the same size.
+  if (std::ranges::none_of(pod.spec.volumes, is_new) || conventions::belongsToNode(pod))
+    return RoomNeed::kNone;
   return expected_.surges(pod) ? RoomNeed::kGrowthAndSurge : RoomNeed::kGrowth;
 }
 

@@ -8,13 +8,13 @@
 namespace stowage::scheduling {
 namespace {
 
-// Returns null if the pod is terminating or has no controller of these kinds.
+// Returns null if the pod is terminating, or has no controller whose pods may be replicas. In a
+// StatefulGroup, only the pods of one shard are, and its Services show that.
 const kubeapi::OwnerReference* replicatingController(const kubeapi::Pod& pod) {
-  static const std::array<base::Symbol, 3> kinds = {"ReplicaSet", "StatefulSet",
-                                                    "ReplicationController"};
+  static const std::array<base::Symbol, 4> others = {"Job", "DaemonSet", "Node", "StatefulGroup"};
   if (pod.meta.deletion_time) return nullptr;
   for (const kubeapi::OwnerReference& owner : pod.meta.owners) {
-    if (owner.controller && std::ranges::find(kinds, owner.kind) != kinds.end()) return &owner;
+    if (owner.controller && std::ranges::count(others, owner.kind) == 0) return &owner;
   }
   return nullptr;
 }

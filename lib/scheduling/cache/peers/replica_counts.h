@@ -1,6 +1,6 @@
-// ReplicaCounts counts the non-terminating pods of each ReplicaSet, StatefulSet and
-// ReplicationController by node. The revisions of a Deployment are counted separately, because the
-// old one will be removed. Single-threaded value.
+// ReplicaCounts counts the non-terminating pods of each controller by node, except for the kinds
+// that have no replicas. The revisions of a Deployment are counted separately, because the old one
+// will be removed. Single-threaded value.
 #pragma once
 
 #include <cstdint>

@@ -33,6 +33,11 @@ PodPredicate serversWith(const kubeapi::Labels& labels, const Symbol& ns, const 
 
 }  // namespace
 
+bool hasReplicatingController(const kubeapi::Pod& pod) {
+  const std::string_view kind = controllerKindOf(pod);
+  return kind == "ReplicaSet" || kind == "StatefulSet" || kind == "ReplicationController";
+}
+
 bool isLastingServer(const kubeapi::Pod& pod) {
   // A Deployment directly owns only pods that were released, and will soon be removed.
   const std::string_view kind = controllerKindOf(pod);

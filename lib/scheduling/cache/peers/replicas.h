@@ -1,7 +1,8 @@
 // Defines which pods are replicas of each other, for both the scheduler and the planner:
 //
 //   1. the pods of one ReplicaSet, StatefulSet or ReplicationController (replica_counts.h)
-//   2. for a pod without such siblings, the pods of each of its Services
+//   2. for a pod without such siblings, the pods of each of its Services; if it has a Service, also
+//      the pods of any other kind of controller
 //
 // Pure functions.
 #pragma once
@@ -16,6 +17,8 @@ namespace stowage::scheduling {
 class ReplicaCounts;
 class WorkloadSelectors;
 
+// Returns whether the first rule applies to the pod.
+bool hasReplicatingController(const kubeapi::Pod& pod);
 // Returns whether the pod can be a replica by the second rule. Gangs and batch pods gain nothing
 // from being apart, and pods that are about to go protect nobody.
 bool isLastingServer(const kubeapi::Pod& pod);

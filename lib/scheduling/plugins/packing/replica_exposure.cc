@@ -21,11 +21,14 @@ void ReplicaExposure::setPod(ClusterCache& cache, const kubeapi::Pod& pod) {
     if (replicas.total() > 1 || (replicas.total() == 1 && cache.find(pod.meta.uid) == nullptr))
       groups_.push_back({&replicas});
   };
-  if (const SparseCounts* siblings = peers.replicas().siblingsOf(pod)) add(*siblings);
+  const SparseCounts* siblings = peers.replicas().siblingsOf(pod);
+  if (siblings != nullptr && hasReplicatingController(pod)) add(*siblings);
   if (groups_.empty()) {
     // These few counters are the most recently used ones, so none displaces another.
     for (const ServiceReplicas& each : serviceReplicasOf(pod, cache.workloads(), peers.replicas()))
       add(peers.counters().count(each.pods));
+    // An operator may run a small quorum behind the same Service as its other pods.
+    if (siblings != nullptr && !groups_.empty()) add(*siblings);
   }
   if (groups_.empty()) return;
   needs_majority_ = mayNeedMajority(pod);
