@@ -26,6 +26,8 @@ class Rebalancer:
             "operator.enabled=false,crds.install=false,scheduler.schedulerName=stowage-move,scheduler.podGroups.enabled=false",
             "--set",
             "scheduler.rbac.rebalancing=off,scheduler.config.rebalancing.mode=Enabled,scheduler.config.rebalancing.minPodAge=0s",
+            "--set",
+            "scheduler.rbac.defaultSpreading=off",
         )
         self.addCleanup(self.k, "delete", "namespace", HOME, "--wait=false")
         self.addCleanup(self.h, "uninstall", "move", "--namespace", HOME, "--wait")

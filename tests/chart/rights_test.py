@@ -21,9 +21,7 @@ FOLDER = pathlib.Path(sys.argv.pop(1))
 UNSEEN = {
     # Lists come as the beginning of a watch, but on servers that cannot do that. install_test.py has such a one, and no pods there
     # for which these are looked up.
-    "scheduler": {("", "services", "", "list"), ("", "replicationcontrollers", "", "list"),
-                  ("apps", "replicasets", "", "list"), ("apps", "statefulsets", "", "list"),
-                  ("batch", "jobs", "", "list"), ("", "resourcequotas", "", "list"),
+    "scheduler": {("batch", "jobs", "", "list"), ("", "resourcequotas", "", "list"),
                   # The API server asks for it itself, of who changes an allocation: tests/integration/devices takes it away.
                   ("resource.k8s.io", "resourceclaims/binding", "", "patch"), ("resource.k8s.io", "resourceclaims/binding", "", "update")},
     "operator": {

@@ -93,7 +93,8 @@ TEST_F(RebalancerTest, TheEmptiestNodesGoIfThatFreesMoreThanThoseWithTheFewestPo
   add("large", "2", "a");
   for (const char* name : {"d", "e"}) {
     cluster.setNode(node(name));
-    for (const char* pod : {"one-", "two-"}) add(std::string(pod) + name, "500m", name);
+    // Zone 2 has one node, so these pods also need room to grow there.
+    for (const char* pod : {"one-", "two-"}) add(std::string(pod) + name, "300m", name);
   }
   cluster.run(10min);
   EXPECT_EQ(metric("empty_nodes"), 2);

@@ -15,8 +15,8 @@ constexpr Exception kPodAffinity{"pod affinity",
                                  "the pod must join another pod, whose node is full"};
 constexpr Exception kLostVolume{"lost volume", "the node with the pod's volume was lost"};
 constexpr Exception kForgottenSize{"forgotten size",
-                                   "a stopped pod has no template, and the scheduler restarted or "
-                                   "the pod has neither owner nor claim"};
+                                   "no object shows the size or number of stopped pods, and the "
+                                   "scheduler has restarted, or they have neither owner nor claim"};
 constexpr Exception kOnlyNodeIsFull{
     "only node is full", "the pod's neighbours came before it, or had room nowhere else"};
 constexpr Exception kAllNodesAreFull{
@@ -252,7 +252,11 @@ void Witness::beforeStep(const Scenario::Step& step) {
   for (const auto& [node_name, node] : nodes_) {
     for (const auto& [name, pod] : node.dependents) {
       const WorkloadKind kind = workloadOf(pod).kind;
-      if ((kind == WorkloadKind::kOperator || kind == WorkloadKind::kBarePods) &&
+      // A stopped workload has 0 replicas, so only claims of their own show how many pods it had.
+      const bool is_uncounted = pod.object->spec.volumes.empty() &&
+                                replicas_.at(pod.workload) > 1 &&
+                                kind != WorkloadKind::kSetPerReplica;
+      if ((kind == WorkloadKind::kOperator || kind == WorkloadKind::kBarePods || is_uncounted) &&
           std::ranges::count(node.pods, name, [&](const Pod& each) { return nameOf(each); }) == 0)
         forgotten_.insert(pod.workload);
     }
