@@ -303,11 +303,14 @@ class OwnPods(PluginTest):
         term = {"weight": 10, "podAffinityTerm": objects.pod_term("dns", "kubernetes.io/hostname")}
         affinity = {"podAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [term]}}
         pinned = workload("pinned", SIX[2:4], annotations={"stowage.dev/movable": "false"})
+        # Without a preference of their own, Packing keeps these replicas apart whatever other pods prefer.
+        apart = {"preferredDuringSchedulingIgnoredDuringExecution": [term | {"weight": 1}]}
+        dns = workload("dns", SIX[:2], affinity={"podAntiAffinity": apart})
         for application, freed in (("another", set()), ("stowage", set(SIX[:2]))):
             own = workload("scheduler", SIX[:2], affinity=affinity)
             for pod in own[1:]:
                 pod["metadata"]["labels"]["app.kubernetes.io/part-of"] = application
-            self.save([*nodes(SIX[:4]), *pinned, *workload("dns", SIX[:2]), *own])
+            self.save([*nodes(SIX[:4]), *pinned, *dns, *own])
             self.assertEqual(removed(json.loads(self.text("--consolidate", "-o", "json"))), freed, application)
 
 
