@@ -143,7 +143,9 @@ class Render(unittest.TestCase):
         self.assertEqual(checksum(), checksum("-f", chart.CHART / "ci/rebalancing-values.yaml"))
         # What may not be watched is not tried again, and what may be is watched from the start.
         self.assertNotEqual(checksum(), checksum("--set", "scheduler.rbac.volumes=false"))
-        self.assertNotEqual(checksum(), checksum("-f", chart.CHART / "ci/profiles-values.yaml"))
+        self.assertNotEqual(checksum(), checksum("--set", "scheduler.rbac.defaultSpreading=off"))
+        # The default profile already watches all that default spreading needs.
+        self.assertEqual(checksum(), checksum("-f", chart.CHART / "ci/profiles-values.yaml"))
 
     def test_values_that_are_left_empty_are_none(self):
         """As in a file in which all entries of one are commented out."""
