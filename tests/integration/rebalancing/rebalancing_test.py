@@ -313,9 +313,9 @@ class Rebalancing(unittest.TestCase):
         def targets():
             return {to for _, _, to in moves_of(cluster.plan())}
 
-        def place(name, cores=1, gib=1, **spec):
+        def place(name, cores=1, gib=1, kind="Deployment", **spec):
             """With a controller, or Packing would keep the pod apart from those that may move."""
-            single = objects.workload("Deployment", name, cores, gib, replicas=1)
+            single = objects.workload(kind, name, cores, gib, replicas=1)
             single["spec"]["template"]["spec"] |= spec
             self.deploy(single)
             return next(pod.node for pod in self.watch.pods() if pod.workload == name)
@@ -323,7 +323,8 @@ class Rebalancing(unittest.TestCase):
         cluster, degraded = self.cluster, 'feature_degraded{feature="hot-nodes"}'
         self.spread("hot")
         hot = self.nodes[0]
-        place("large", 3, 12, nodeName=hot)
+        # Packing would leave the rest of the node for the rolling update of a Deployment.
+        place("large", 3, 12, "StatefulSet", nodeName=hot)
         self.start("DryRun", {"hotNodes": {"enabled": True, "interval": "1s"}}, relax=["Headroom"])
         cluster.await_metric(degraded, 1)
         self.assertEqual(place("before"), hot)
