@@ -43,9 +43,13 @@ placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zone
     return std::tuple(choice.exposure.on(node), zone.free_slots, zone.nodes_in_use);
   };
   NodeIndex chosen = choice.best.node;
+  auto lowest = rank(chosen);
   for (const placement::ScoredNode& other : choice.equals) {
-    if (costsTheSame(other, choice.best, snapshot) && rank(other.node) < rank(chosen))
+    const auto own = rank(other.node);
+    if (own < lowest && costsTheSame(other, choice.best, snapshot)) {
       chosen = other.node;
+      lowest = own;
+    }
   }
   return chosen;
 }
