@@ -1,4 +1,4 @@
-// Packing keeps the pods of a Service apart, whoever owns them.
+// Packing keeps the pods of a Service apart, regardless of their owner.
 #include <set>
 
 #include "unit/scheduling/packing_cluster.h"
