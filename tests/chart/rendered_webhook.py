@@ -1,0 +1,69 @@
+"""Renders the chart with the eviction webhook. render_test.py runs these tests."""
+
+import base64
+import unittest
+
+import chart
+
+HELM = chart.helms()["helm"]
+WEBHOOK = ("-f", chart.CHART / "ci/eviction-webhook-values.yaml")
+
+
+class EvictionWebhook(unittest.TestCase):
+    """eviction_webhook.py checks the generated certificate on a cluster."""
+
+    def render(self, *settings):
+        shown = chart.render(
+            HELM,
+            *WEBHOOK,
+            "--set=operator.enabled=false,tests.enabled=false",
+            *(f"--set=scheduler.evictionWebhook.{each}" for each in settings),
+        )
+        kinds = {d["kind"]: d for d in shown}
+        return kinds, kinds["Deployment"]["spec"]["template"]["spec"], kinds["ValidatingWebhookConfiguration"]
+
+    def test_cert_manager_issues_the_certificate_that_the_pods_mount(self):
+        kinds, pod, configuration = self.render("certManager=true")
+        certificate, client = kinds["Certificate"], configuration["webhooks"][0]["clientConfig"]
+        self.assertNotIn("Secret", kinds)
+        self.assertNotIn("caBundle", client)
+        self.assertEqual(
+            configuration["metadata"]["annotations"]["cert-manager.io/inject-ca-from"],
+            f"one/{certificate['metadata']['name']}",
+        )
+        self.assertEqual(certificate["spec"]["dnsNames"], ["{name}.{namespace}.svc".format(**client["service"])])
+        self.assertEqual(certificate["spec"]["issuerRef"]["name"], kinds["Issuer"]["metadata"]["name"])
+        self.assertEqual(
+            pod["volumes"][-1]["secret"], {"secretName": certificate["spec"]["secretName"], "optional": True}
+        )
+
+    def test_an_existing_secret_and_another_port(self):
+        kinds, pod, configuration = self.render("tlsSecret=mine", f"caBundle={chart.PEM}", "port=9443")
+        self.assertFalse({"Secret", "Certificate"} & set(kinds))
+        self.assertEqual(base64.b64decode(configuration["webhooks"][0]["clientConfig"]["caBundle"]).decode(), chart.PEM)
+        self.assertEqual(pod["volumes"][-1]["secret"], {"secretName": "mine", "optional": True})
+        (container,) = pod["containers"]
+        self.assertIn("--eviction-webhook-port=9443", container["args"])
+        self.assertIn(f"--eviction-webhook-cert-dir={container['volumeMounts'][-1]['mountPath']}", container["args"])
+        self.assertIn({"name": "webhook", "containerPort": 9443, "protocol": "TCP"}, container["ports"])
+        self.assertEqual(container["lifecycle"], {"preStop": {"sleep": {"seconds": 5}}})
+        self.assertIn({"ports": [{"port": 9443, "protocol": "TCP"}]}, kinds["NetworkPolicy"]["spec"]["ingress"])
+
+    def test_its_only_permissions_are_for_the_self_test_and_for_nodeclaims(self):
+        on, off = (
+            chart.grants(chart.render(HELM, *WEBHOOK, f"--set=scheduler.evictionWebhook.enabled={each}"), "")
+            for each in ("true", "false")
+        )
+        self.assertEqual(
+            on ^ off,
+            {
+                ("", "pods/eviction", "stowage-webhook-self-test", "create"),
+                ("karpenter.sh", "nodeclaims", "", "list"),
+                ("karpenter.sh", "nodeclaims", "", "watch"),
+            },
+        )
+
+    def test_the_values_of_an_older_chart_can_be_reused(self):
+        self.assertEqual(chart.render(HELM, "--set=scheduler.evictionWebhook=null"), chart.render(HELM))
+        _, pod, _ = self.render(*(f"{each}=null" for each in ("port", "certManager", "tlsSecret", "caBundle")))
+        self.assertIn("--eviction-webhook-port=10250", pod["containers"][0]["args"])
