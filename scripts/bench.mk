@@ -92,4 +92,4 @@ bench-rebalancing: check-deps ## replay the DLRM trace from a spread start with 
 bench-autoscalers: check-deps check-go ## play a day beside the real Karpenter, with and without Stowage: CLUSTER_AUTOSCALER=binary SEEDS PARALLEL OUT=folder
 	@cmake --preset release >/dev/null
 	$(NINJA) -C build/release stowage-scheduler
-	bench/autoscalers/run.py --seeds $(or $(SEEDS),3) --parallel $(or $(PARALLEL),2) $(if $(OUT),--out $(OUT))
+	bench/autoscalers/run.py --seeds $(or $(SEEDS),3) --parallel $(or $(PARALLEL),5) $(if $(OUT),--out $(OUT))

@@ -11,11 +11,13 @@ import chart
 import karpenter
 import objects
 from cluster import Cluster
-from workloads import Json
+from set_ups import SetUp
+from workloads import STABLE_POOL, STABLE_TAINT, Json
 
 ZONES = ("zone-a", "zone-b", "zone-c")
 SIZES = {f"{cores}x{cores * ratio}": (cores, cores * ratio) for cores in (2, 4, 8, 16) for ratio in (2, 4, 8)}
 GROUP_TYPE = "8x32"
+NODE_SECONDS = 60
 METRICS_PORT = 8080
 LOOP_COUNTER = re.compile(
     r'(?:controller_runtime_reconcile_time_seconds_count{controller="disruption"}'
@@ -36,7 +38,23 @@ def finished_loops() -> int:
         return sum(map(int, LOOP_COUNTER.findall(connection.getresponse().read().decode())))
 
 
-def start_karpenter(cluster: Cluster) -> None:
+def create_stable_pool(cluster: Cluster, default_pool: Json) -> None:
+    """Copies the default NodePool, and sets the fields that docs/guides/savings.md names."""
+    disruption = {
+        "consolidationPolicy": "WhenEmpty",
+        "consolidateAfter": "5m",
+        "budgets": [{"nodes": "0", "reasons": ["Drifted"]}],
+    }
+    template = {"spec": default_pool["spec"]["template"]["spec"] | {"expireAfter": "Never", "taints": [STABLE_TAINT]}}
+    pool = {"metadata": {"name": STABLE_POOL}, "spec": {"template": template, "disruption": disruption}}
+    cluster.api.must("POST", f"{karpenter.API}/nodepools", default_pool | pool)
+
+
+def count_node_claims(cluster: Cluster) -> int:
+    return len(cluster.api.must("GET", f"{karpenter.API}/nodeclaims")["items"])
+
+
+def start_karpenter(cluster: Cluster, set_up: SetUp) -> None:
     on_demand = karpenter.requirement("karpenter.sh/capacity-type", "on-demand")
     types = [
         {
@@ -51,9 +69,13 @@ def start_karpenter(cluster: Cluster) -> None:
         }
         for name, size in SIZES.items()
     ]
-    karpenter.create_pool(cluster, {"consolidationPolicy": "WhenEmptyOrUnderutilized", "consolidateAfter": "0s"})
+    pool = karpenter.create_pool(cluster, {"consolidationPolicy": "WhenEmptyOrUnderutilized", "consolidateAfter": "0s"})
+    delay = {"spec": {"nodeRegistrationDelay": f"{NODE_SECONDS}s"}}
+    cluster.k("patch", "kwoknodeclass", "default", "--type=merge", "-p", json.dumps(delay))
+    if set_up.stable_pool:
+        create_stable_pool(cluster, pool)
     binary = os.environ.get("KARPENTER") or chart.tool("karpenter")
-    karpenter.start_program(cluster, binary, types, f"--metrics-port={METRICS_PORT}", "--batch-max-duration=2s")
+    karpenter.start_program(cluster, binary, types, f"--metrics-port={METRICS_PORT}")
 
 
 def group_node(name: str, zone: str) -> Json:
@@ -96,4 +118,8 @@ def start_cluster_autoscaler(cluster: Cluster) -> None:
         cluster.processes["cluster-autoscaler"] = subprocess.Popen(command, env=environment, stdout=log, stderr=log)
 
 
-START = {"karpenter": start_karpenter, "cluster-autoscaler": start_cluster_autoscaler}
+def start(cluster: Cluster, set_up: SetUp) -> None:
+    if set_up.autoscaler == "karpenter":
+        start_karpenter(cluster, set_up)
+    else:
+        start_cluster_autoscaler(cluster)

@@ -17,27 +17,34 @@ import autoscalers
 import fixed_nodes
 import objects
 import release
+import set_ups
 from cluster import Cluster, policy_options
 from harness import CONTROLPLANE, MERGE, Api, run, wait_for
 from harness.kubelets import is_serving
 from hollow_kubelet import end_with_thread
 from recorder import Recorder
 from slow_kubelets import SlowKubelets
-from workloads import LOAD_BY_SHIFT, NAMESPACE, Json, Workloads, pod_spec_of
+from workloads import LOAD_BY_SHIFT, NAMESPACE, STABLE_TAINT, Json, Workloads, pod_spec_of
 
 CONTROLLERS = ("deployment", "replicaset", "statefulset", "daemonset", "disruption", "pod-garbage-collector")
 QUIET_LOOPS = 6
-LIMIT_SECONDS = 1800
+LIMIT_SECONDS = 3600
 
 
 class Day:
-    def __init__(self, cluster: Cluster, seed: int) -> None:
-        self.cluster, self.workloads, self.recorder = cluster, Workloads(seed), Recorder()
+    def __init__(self, cluster: Cluster, set_up: set_ups.SetUp, seed: int) -> None:
+        self.cluster, self.set_up, self.workloads, self.recorder = cluster, set_up, Workloads(seed), Recorder()
+        if set_up.stable_pool:
+            self.workloads.move_to_stable_pool()
+        if set_up.second_replicas:
+            self.workloads.add_second_replicas()
         plane = pathlib.Path(cluster.admin).parent
         cluster.api = Api(plane)
         run(CONTROLPLANE, "start-controller-manager", plane, ",".join(f"{name}-controller" for name in CONTROLLERS))
         run(CONTROLPLANE, "start-scheduler", plane)
-        self.kubelets = SlowKubelets(cluster.admin, self.recorder)
+        # Karpenter's provider waits before it creates a Node, but Cluster Autoscaler's does not.
+        boot_seconds = autoscalers.NODE_SECONDS if set_up.autoscaler == "cluster-autoscaler" else 0
+        self.kubelets = SlowKubelets(cluster.admin, self.recorder, self.workloads.start_seconds, boot_seconds)
         self.kubelets.start()
         cluster.k("create", "namespace", NAMESPACE)
         agent = objects.workload("DaemonSet", "agent", 0.25, 0.5)
@@ -69,13 +76,20 @@ class Day:
         found = [] if self.has_all_replicas() else ["a replica count is wrong"]
         nodes = {node["metadata"]["name"]: node for node in self.nodes()}
         for name, node in nodes.items():
-            if any(taint["effect"] != "PreferNoSchedule" for taint in node["spec"].get("taints", [])):
+            taints = node["spec"].get("taints", [])
+            if any(taint["effect"] != "PreferNoSchedule" and taint != STABLE_TAINT for taint in taints):
                 found.append(f"{name} is tainted")
         for pod in self.pods():
             if not is_serving(pod) or pod["spec"]["nodeName"] not in nodes:
                 found.append(f"{pod['metadata']['name']} is not ready")
             if "stowage.dev/released" in pod["metadata"].get("annotations", {}):
                 found.append(f"{pod['metadata']['name']} is released")
+        if (
+            not found
+            and self.set_up.autoscaler == "karpenter"
+            and autoscalers.count_node_claims(self.cluster) != len(nodes)
+        ):
+            found.append("a node is launching or terminating")
         return found
 
     def await_rest(self) -> None:
@@ -101,26 +115,26 @@ class Day:
             self.create(item, NAMESPACE)
         wait_for("all pods exist", self.has_all_replicas, LIMIT_SECONDS, interval=1)
 
-    def play_peak(self, build: pathlib.Path, side: str) -> Json:
+    def play_peak(self, build: pathlib.Path) -> Json:
         """Without an autoscaler, the nodes that the peak load uses are paid for all day."""
         for node in fixed_nodes.half_full_nodes(self.workloads.pod_templates()):
             self.cluster.api.must("POST", "/api/v1/nodes", node)
         wait_for("all nodes are ready", lambda: not any(node["spec"].get("taints") for node in self.nodes()))
         self.create_workloads()
         wait_for("all pods are ready", lambda: not self.unfinished(), LIMIT_SECONDS, interval=1)
-        if side != "alone":
-            release.install(self.cluster, build, side)
+        if self.set_up.rebalancer:
+            release.install(self.cluster, build, self.set_up)
             fixed_nodes.await_rebalancer(self.cluster, LIMIT_SECONDS)
             wait_for("all moves have ended", lambda: not self.unfinished(), LIMIT_SECONDS, interval=1)
         used = {pod["spec"]["nodeName"] for pod in self.pods()}
         return {"cost": len(used) * autoscalers.price(autoscalers.GROUP_TYPE), **self.recorder.counts, "launched": 0}
 
-    def play(self, build: pathlib.Path, side: str, autoscaler: str) -> Json:
-        if side != "alone":
-            release.install(self.cluster, build, side)
+    def play(self, build: pathlib.Path) -> Json:
+        if self.set_up.webhook:
+            release.install(self.cluster, build, self.set_up)
         # The autoscaler sees all pods at once, so that all sides start from similar nodes.
         self.create_workloads()
-        autoscalers.START[autoscaler](self.cluster)
+        autoscalers.start(self.cluster, self.set_up)
         self.await_rest()
         self.recorder.counts["launched"] = 0
         costs = {}
@@ -149,9 +163,11 @@ def main() -> None:
     no_audit.write_text(json.dumps({"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "None"}]}))
     with contextlib.closing(Cluster("--audit-policy", no_audit, *policy_options())) as cluster:
         try:
-            day = Day(cluster, int(seed))
-            result = day.play_peak(build, side) if autoscaler == "none" else day.play(build, side, autoscaler)
-            (folder / "result.json").write_text(json.dumps(result))
+            day = Day(cluster, set_ups.find(autoscaler, side), int(seed))
+            result = day.play_peak(build) if autoscaler == "none" else day.play(build)
+            # A resumed benchmark trusts this file, so it must never be incomplete.
+            (folder / "result.tmp").write_text(json.dumps(result))
+            (folder / "result.tmp").rename(folder / "result.json")
         finally:
             keep_logs(cluster, folder)
 

@@ -1,4 +1,4 @@
-"""Counts evictions, outages and launched nodes, and prints the timeline that explains them."""
+"""Counts evictions, outages, their seconds and launched nodes, and prints the timeline that explains them."""
 
 import collections
 import time
@@ -17,6 +17,7 @@ class Recorder:
         self.states: dict[str, str] = {}
         self.evicted: set[str] = set()
         self.serving: dict[str, set[str]] = collections.defaultdict(set)
+        self.down_since: dict[str, float] = {}
 
     def log(self, text: str) -> None:
         self.last_change = time.monotonic()
@@ -46,9 +47,12 @@ class Recorder:
         serving = self.serving[labels["app"]]
         if is_serving(pod):
             serving.add(uid)
+            if (since := self.down_since.pop(labels["app"], None)) is not None:
+                self.counts["seconds"] += round(time.monotonic() - since)
         elif uid in serving:
             serving.remove(uid)
             # Every cause counts, so that a pod that is lost through a release does not go unnoticed.
             if not serving:
                 self.counts[labels[KIND]] += 1
+                self.down_since[labels["app"]] = time.monotonic()
                 self.log(f"OUTAGE {labels[KIND]} {labels['app']}")

@@ -6,6 +6,7 @@ import chart
 import objects
 from cluster import Cluster, wait_for
 from harness.webhook import Webhook
+from set_ups import SetUp
 from workloads import NAMESPACE
 
 SYSTEM = "stowage-system"
@@ -14,8 +15,7 @@ SECURE_PORT, WEBHOOK_PORT = 10259, 10250
 REBALANCING = ("mode=Enabled", "interval=2s", "minPodAge=0s", "maxMovesPerHour=1000", "maxEmptyNodes=100")
 
 
-def install(cluster: Cluster, build: pathlib.Path, side: str) -> None:
-    routing = side != "webhook"
+def install(cluster: Cluster, build: pathlib.Path, set_up: SetUp) -> None:
     # Routing needs a ready scheduler pod. Like the autoscaler's own pods, that pod is on no side's bill.
     node = objects.node(SYSTEM_NODE) | {"spec": {"taints": [{"key": "CriticalAddonsOnly", "effect": "NoSchedule"}]}}
     node["metadata"]["labels"] = {"pool": "system", objects.CONTROL_PLANE: "", "kubernetes.io/os": "linux"}
@@ -26,13 +26,13 @@ def install(cluster: Cluster, build: pathlib.Path, side: str) -> None:
         "operator.enabled=false",
         "scheduler.config.startFirst.enabled=true",
         "scheduler.evictionWebhook.enabled=true",
-        f"scheduler.routing.enabled={str(routing).lower()}",
+        f"scheduler.routing.enabled={str(set_up.routing).lower()}",
     ]
-    if side == "rebalancer":
+    if set_up.rebalancer:
         values += [f"scheduler.config.rebalancing.{each}" for each in REBALANCING]
     cluster.h("install", "stowage", chart.CHART, "-n", SYSTEM, "--create-namespace", "--set", ",".join(values))
     cluster.k("label", "namespace", NAMESPACE, "stowage.dev/rebalance=true")
-    if routing:
+    if set_up.routing:
         cluster.k("label", "namespace", NAMESPACE, "stowage.dev/schedule=true")
         wait_for("new pods are routed", lambda: is_routed(cluster))
     config = cluster.folder / "scheduler.yaml"

@@ -16,28 +16,23 @@ import pathlib
 import statistics
 import subprocess
 import sys
+import threading
 import time
+
+from set_ups import SET_UPS
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 MODULE_FOLDERS = ("tests", "tests/chart", "tests/tools", "tests/integration/rebalancing")
-# Each side includes the features of those before it.
-SIDES = ("alone", "webhook", "routing", "rebalancer")
-SET_UPS = {
-    ("karpenter", "alone"): "Karpenter",
-    ("karpenter", "webhook"): "Karpenter, webhook",
-    ("karpenter", "routing"): "Karpenter, webhook, routing",
-    ("cluster-autoscaler", "alone"): "Cluster Autoscaler",
-    ("cluster-autoscaler", "webhook"): "Cluster Autoscaler, webhook",
-    ("cluster-autoscaler", "routing"): "Cluster Autoscaler, webhook, routing",
-    ("none", "alone"): "No autoscaler",
-    ("none", "rebalancer"): "No autoscaler, webhook, routing, rebalancer",
-}
+SIDES = list(dict.fromkeys(each.side for each in SET_UPS))
+# A control plane is busy while it starts, so runs start one after another.
+SECONDS_BETWEEN_STARTS = 30
 COLUMNS = {
     "cost": "cost",
     "evictions": "evictions",
     "surge": "outages: can surge",
     "recreate": "outages: `Recreate`",
     "statefulset": "outages: StatefulSet",
+    "seconds": "seconds of outage",
     "launched": "nodes launched",
 }
 
@@ -52,10 +47,7 @@ def fetch_tools() -> None:
     subprocess.run([tools, "source", "karpenter"], check=True, stdout=subprocess.DEVNULL)
 
 
-def play(build: pathlib.Path, out: pathlib.Path, run: tuple[str, str, str]) -> bool:
-    folder = out / "-".join(run)
-    if (folder / "result.json").exists():
-        return True
+def play(build: pathlib.Path, folder: pathlib.Path, run: tuple[str, str, str]) -> bool:
     folder.mkdir(parents=True, exist_ok=True)
     # Karpenter listens on all addresses, so each run gets a network that has only loopback.
     command = ["unshare", "--net", *(["--map-root-user"] if os.getuid() else [])]
@@ -63,9 +55,28 @@ def play(build: pathlib.Path, out: pathlib.Path, run: tuple[str, str, str]) -> b
     command += [sys.executable, "-B", str(ROOT / "bench/autoscalers/day.py"), str(build), str(folder), *run]
     environment = os.environ | {"PYTHONPATH": os.pathsep.join(str(ROOT / each) for each in MODULE_FOLDERS)}
     with open(folder / "timeline.log", "w") as log:
+        print("started:", log.name, flush=True)
         failed = subprocess.run(command, env=environment, stdout=log, stderr=log, check=False).returncode
     print("FAILED:" if failed else "finished:", log.name, flush=True)
     return not failed
+
+
+def play_all(build: pathlib.Path, out: pathlib.Path, runs: list[tuple[str, str, str]], parallel: int) -> bool:
+    left = [run for run in runs if not (out / "-".join(run) / "result.json").exists()]
+    print(f"{len(left)} of {len(runs)} runs are left. To resume after an interruption, add OUT={out}", flush=True)
+    turn, stopped = threading.Lock(), threading.Event()
+
+    def play_in_turn(run: tuple[str, str, str]) -> bool:
+        with turn:
+            if stopped.wait(0 if run == left[0] else SECONDS_BETWEEN_STARTS):
+                return False
+        return play(build, out / "-".join(run), run)
+
+    with concurrent.futures.ThreadPoolExecutor(parallel) as pool:
+        try:
+            return all(list(pool.map(play_in_turn, left)))
+        finally:
+            stopped.set()
 
 
 def mean_and_range(values: list[float]) -> str:
@@ -76,10 +87,11 @@ def mean_and_range(values: list[float]) -> str:
 def print_table(out: pathlib.Path) -> None:
     print("| set-up | runs |", " | ".join(COLUMNS.values()), "|")
     print("|---" * (len(COLUMNS) + 2) + "|")
-    for (autoscaler, side), title in SET_UPS.items():
-        if results := [json.loads(file.read_text()) for file in out.glob(f"{autoscaler}-{side}-*/result.json")]:
+    for set_up in SET_UPS:
+        files = out.glob(f"{set_up.autoscaler}-{set_up.side}-*/result.json")
+        if results := [json.loads(file.read_text()) for file in files]:
             cells = (mean_and_range([result.get(key, 0) for result in results]) for key in COLUMNS)
-            print(f"| {title} | {len(results)} |", " | ".join(cells), "|")
+            print(f"| {set_up.title} | {len(results)} |", " | ".join(cells), "|")
 
 
 def main() -> None:
@@ -91,19 +103,18 @@ def main() -> None:
     parser.add_argument("--autoscalers", nargs="+", choices=available, default=available)
     parser.add_argument("--sides", nargs="+", choices=SIDES, default=SIDES)
     parser.add_argument("--seeds", type=int, default=3, help="the number of seeds")
-    parser.add_argument("--parallel", type=int, default=2, help="the number of runs at a time")
+    parser.add_argument("--parallel", type=int, default=5, help="the number of runs at a time")
     options = parser.parse_args()
     fetch_tools()
     runs = [
-        (autoscaler, side, str(seed))
+        (each.autoscaler, each.side, str(seed))
         for seed in range(1, options.seeds + 1)
-        for autoscaler, side in SET_UPS
-        if autoscaler in options.autoscalers and side in options.sides
+        for each in SET_UPS
+        if each.autoscaler in options.autoscalers and each.side in options.sides
     ]
-    with concurrent.futures.ThreadPoolExecutor(options.parallel) as pool:
-        finished = list(pool.map(lambda run: play(options.build.resolve(), options.out.resolve(), run), runs))
+    finished = play_all(options.build.resolve(), options.out.resolve(), runs, options.parallel)
     print_table(options.out)
-    sys.exit(0 if all(finished) else 1)
+    sys.exit(0 if finished else 1)
 
 
 if __name__ == "__main__":

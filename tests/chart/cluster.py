@@ -86,7 +86,7 @@ class Cluster:
     def as_account(self, namespace, account):
         """A kubeconfig of a service account: its file."""
         config = yaml.safe_load(pathlib.Path(self.admin).read_text())
-        config["users"][0]["user"] = {"token": self.k("create", "token", account, "-n", namespace, "--duration=1h")}
+        config["users"][0]["user"] = {"token": self.k("create", "token", account, "-n", namespace, "--duration=24h")}
         identity = self.folder / f"{namespace}.{account}.kubeconfig"
         identity.write_text(yaml.safe_dump(config))
         return identity
