@@ -105,6 +105,8 @@ SCHEDULER = [
      [("3600 * " + rate("stowage_eviction_webhook_holds_total"), "held"),
       ("3600 * " + rate("stowage_eviction_webhook_requests_total", 'result!="held"', by="result"), "{{result}}")],
      "A held eviction counts once, and again when it is allowed. With timed_out, unprotected and error, no new pod may be ready; the events NotHeld say why."),
+    ("Outages from evictions per hour", "short", [("3600 * " + rate("stowage_eviction_webhook_outages_total", by="cause"), "{{cause}}")],
+     "Evictions that took the last ready pod of a workload, also if the webhook was never called. The events NotHeld name the pods."),
     "Gangs",
     ("Pod groups", "short", [(gauge("stowage_scheduler_pod_groups", by="state"), "{{state}}")],
      "Waiting: no member is bound. Partial: fewer than the minimum are bound. Scheduled: the minimum is bound."),
