@@ -55,7 +55,7 @@ std::vector<CheckFinding> checkCluster(const CheckInput& input,
   checkReleases(&input, snapshot, findings);
   checkKarpenterDrift(input, snapshot, findings);
   checkPodMovers(input, snapshot, findings);
-  checkEvictionWebhook(input, findings);
+  checkEvictionWebhook(input, snapshot, findings);
   checkDuplicateSchedulers(input.scheduled, findings);
   for (const std::string& text : input.unread)
     findings.push_back({Severity::kNote, "not-checked", text, ""});

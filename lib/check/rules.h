@@ -24,7 +24,8 @@ void checkKarpenterDrift(const CheckInput& input, const snapshot::Snapshot& snap
                          std::vector<CheckFinding>& out);
 void checkPodMovers(const CheckInput& input, const snapshot::Snapshot& snapshot,
                     std::vector<CheckFinding>& out);
-void checkEvictionWebhook(const CheckInput& input, std::vector<CheckFinding>& out);
+void checkEvictionWebhook(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                          std::vector<CheckFinding>& out);
 void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkStarvingPods(const CheckInput& input, const snapshot::Snapshot& snapshot,
                        std::vector<CheckFinding>& out);

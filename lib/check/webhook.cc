@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "check/rules.h"
+#include "drains/unprotected_replicas.h"
 #include "shell/command.h"
 
 namespace stowage::check {
@@ -107,9 +108,29 @@ CheckFinding findingOfProbe(const WebhookProbe& probe) {
           "firewalls and NetworkPolicies let the API server reach scheduler.evictionWebhook.port"};
 }
 
+// Without this note, "the eviction webhook works" would promise too much.
+void noteUnheldReplicas(const InstalledProgram& program, const snapshot::Snapshot& snapshot,
+                        std::vector<CheckFinding>& out) {
+  config::SchedulerConfig config;
+  config.all_namespaces = program.all_namespaces;
+  config.start_first = program.start_first;
+  config.leader_election.resource_namespace = program.ns;
+  const rebalancing::History history;
+  const std::string names =
+      drains::listUnheldReplicas(rebalancing::MoveRules(snapshot, config, history));
+  if (names.empty()) return;
+  out.push_back({Severity::kNote, "unheld-replicas",
+                 "a drain takes these single replicas down, because the eviction webhook cannot "
+                 "hold them: " +
+                     names,
+                 "docs/reference/causes.md explains each cause. If an autoscaler consolidates "
+                 "nodes, protect these pods as docs/guides/savings.md describes"});
+}
+
 }  // namespace
 
-void checkEvictionWebhook(const CheckInput& input, std::vector<CheckFinding>& out) {
+void checkEvictionWebhook(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                          std::vector<CheckFinding>& out) {
   std::vector<CheckFinding> setup;
   for (const InstalledProgram& program : input.programs) {
     if (program.serves_webhook) checkWebhookServer(input, program, setup);
@@ -119,7 +140,15 @@ void checkEvictionWebhook(const CheckInput& input, std::vector<CheckFinding>& ou
   }
   out.insert(out.end(), setup.begin(), setup.end());
   // A mistake in the setup explains a failed test, whose general advice would only distract.
-  if (input.webhook_probe && !anyWrong(setup)) out.push_back(findingOfProbe(*input.webhook_probe));
+  if (!input.webhook_probe || anyWrong(setup)) return;
+  out.push_back(findingOfProbe(*input.webhook_probe));
+  const auto server = std::ranges::find_if(input.programs, [](const InstalledProgram& program) {
+    return program.serves_webhook && program.start_first.enabled;
+  });
+  const WebhookProbe::Result result = input.webhook_probe->result;
+  if (server != input.programs.end() &&
+      (result == WebhookProbe::Result::kWorks || result == WebhookProbe::Result::kUnknown))
+    noteUnheldReplicas(*server, snapshot, out);
 }
 
 }  // namespace stowage::check

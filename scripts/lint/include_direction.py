@@ -25,7 +25,7 @@ ALLOWED = {
     "lib/input": {"base", "shell", "kubeapi", "config", "conventions", "scheduling", "snapshot", "simulation"},
     "lib/planning": {"base", "shell", "kubeapi", "placement", "config", "conventions", "dra", "scheduling", "snapshot", "simulation", "input"},
     "lib/rebalancing": {"base", "kubeapi", "config", "conventions", "scheduling", "snapshot", "simulation", "input", "planning"},
-    "lib/drains": {"base", "kubeapi", "config", "conventions", "scheduling", "snapshot", "simulation", "planning", "rebalancing"},
+    "lib/drains": {"base", "kubeapi", "config", "conventions", "scheduling", "snapshot", "simulation", "input", "planning", "rebalancing"},
     "bench/scenarios": {"base", "kubeapi", "conventions", "scheduling", "snapshot", "simulation", "planning"},
     "lib/explain": {"base", "shell", "kubeapi", "placement", "conventions", "scheduling", "snapshot", "simulation", "input"},
     "lib/check": {"base", "shell", "kubeapi", "config", "conventions", "scheduling", "snapshot", "simulation", "input", "planning", "rebalancing", "drains",

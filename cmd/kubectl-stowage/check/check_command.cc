@@ -31,7 +31,7 @@ CommandText CheckCommand::text() const {
       "  - pods whose scheduler does not exist, and schedulers that share a name\n"
       "  - nodes that are not ready, overcommitted or shared by several schedulers\n"
       "  - which namespaces are routed to Stowage\n"
-      "  - whether the eviction webhook works, which it tests with a dry run\n"
+      "  - whether the eviction webhook works, and which single replicas it cannot hold\n"
       "  - other programs that move pods, and NodePools that Karpenter does not consolidate\n"
       "  - what does not work on AKS Automatic, EKS Auto Mode and GKE Autopilot\n"
       "  - pods that were released from their ReplicaSet and that no scheduler manages\n"

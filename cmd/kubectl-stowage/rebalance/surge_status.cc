@@ -1,22 +1,17 @@
 #include "cmd/kubectl-stowage/rebalance/surge_status.h"
 
-#include <fmt/ranges.h>
-
-#include <algorithm>
 #include <map>
 #include <utility>
 
 #include "cmd/kubectl-stowage/rebalance/webhook_probe.h"
 #include "drains/blocking_pods.h"
 #include "drains/eviction_holds.h"
-#include "drains/hold_deadlines.h"
 #include "drains/release_roles.h"
 #include "drains/surge_capacity.h"
-#include "input/missing_input.h"
+#include "drains/unprotected_replicas.h"
 #include "kubeapi/decode.h"
 #include "kubeapi/event.h"
 #include "shell/command.h"
-#include "snapshot/pod_moves.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -60,48 +55,19 @@ bool webhookWorks(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api
   return probe.result != kFails;
 }
 
-// Returns "" if the webhook would hold the pod in a drain.
-std::string causeAgainstHold(const rebalancing::MoveRules& rules, const kubeapi::Pod& pod) {
-  if (!rules.isSelectedForHolds(pod)) return planning::causeName(ReleaseCause::kNotOptedIn);
-  if (const auto refusal = rules.whyNotHeld(pod)) return planning::causeName(refusal->cause);
-  const base::WallTime now = rules.snapshot().taken;
-  const bool lacks_time =
-      rules.node(pod.spec.node_name) != nullptr && drains::holdDeadline(rules, pod, now) <= now;
-  return lacks_time ? "on a spot node" : "";
-}
-
 // Only a budget or the webhook makes a drain wait until the new pod has started.
 void noteUnprotectedReplicas(const rebalancing::MoveRules& rules, bool webhook_works,
                              rebalancing::Plan& plan) {
-  std::vector<std::string> names;
-  // Users expect these pods to be protected, so the note names every one of them.
-  std::vector<std::string> opted_in;
-  for (const auto& pod : rules.snapshot().objects.all<kubeapi::Pod>()) {
-    // Turning the webhook on would not help a StatefulSet.
-    const bool is_listed = snapshot::isControlledBy(*pod, "ReplicaSet") ||
-                           (webhook_works && snapshot::isControlledBy(*pod, "StatefulSet"));
-    if (!snapshot::isActive(*pod) || !is_listed || rules.workloadOf(*pod).size() != 1 ||
-        rules.disruption().allowsOutageOf(*pod) ||
-        !rules.disruption().evictions().dryRun(*pod).refusal.empty())
-      continue;
-    if (!webhook_works) {
-      names.push_back(kubeapi::objectKey(pod->meta));
-    } else if (const std::string cause = causeAgainstHold(rules, *pod); !cause.empty()) {
-      (rules.hasOptedIn(*pod) || rules.isSelectedForHolds(*pod) ? opted_in : names)
-          .push_back(kubeapi::objectKey(pod->meta) + " (" + cause + ")");
-    }
-  }
-  if (names.empty() && opted_in.empty()) return;
-  std::ranges::sort(names);
-  std::ranges::sort(opted_in);
-  const char* separator = names.empty() || opted_in.empty() ? "" : ", ";
+  const std::string names =
+      webhook_works ? drains::listUnheldReplicas(rules) : drains::listReplicasWithoutBudget(rules);
+  if (names.empty()) return;
   plan.notes.push_back(
       (webhook_works
            ? "a drain evicts these single replicas at once, because the eviction webhook cannot "
              "hold them: "
            : "without the eviction webhook (scheduler.evictionWebhook.enabled), a drain evicts "
              "these single replicas at once, because they have no PodDisruptionBudget: ") +
-      fmt::format("{}{}{}", fmt::join(opted_in, ", "), separator, input::firstFewNames(names)));
+      names);
 }
 
 }  // namespace
