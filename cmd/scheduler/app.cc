@@ -124,6 +124,7 @@ class App::Impl {
   std::unique_ptr<serving::ApiAccessReviewer> reviewer_;
   std::unique_ptr<SnapshotPages> snapshot_pages_;
   std::atomic<bool> webhook_works_{false};
+  std::unique_ptr<NodeClaimWatch> node_claims_;  // The webhook starts and stops it.
   std::unique_ptr<RebalanceThreads> rebalance_;
   bool extenders_started_ = false;
   std::unique_ptr<ConfigReload> reload_;
@@ -188,6 +189,7 @@ void App::Impl::wire() {
                                        [this](const std::string& resource, const std::string& why) {
                                          degraded_->resourceRefused(resource, why);
                                        });
+  node_claims_ = std::make_unique<NodeClaimWatch>(foundation_.api(), clock, *degraded_);
   rebalance_ = std::make_unique<RebalanceThreads>(
       ClusterAccess{foundation_.api(), *loop_, clock, *events_,
                     [this] { return watches_->objects(); },
@@ -198,7 +200,7 @@ void App::Impl::wire() {
                     },
                     settings_.lease_namespace,
                     rebalancing::historyName(settings_.config.leader_election.resource_name),
-                    foundation_.seed()},
+                    foundation_.seed(), [this] { return node_claims_->list(); }},
       settings_.config, *degraded_, metrics);
   reload_ = std::make_unique<ConfigReload>(
       ConfigReload::Source{settings_.options.config_file, overridesOf(settings_.options),
@@ -327,7 +329,7 @@ void App::Impl::startWebhook() {
       settings_.options,
       EvictionWebhook::Dependencies{
           foundation_.api(), foundation_.clock(), foundation_.metrics(), *events_, *watches_,
-          rebalance_->controllers(), *degraded_, foundation_.health(), *reviewer_,
+          rebalance_->controllers(), *node_claims_, *degraded_, foundation_.health(), *reviewer_,
           [this] { return rebalance_->currentConfig(); }, leads_, webhook_works_});
 }
 

@@ -27,6 +27,8 @@ inline constexpr base::Duration kNodeReadTimeout = std::chrono::milliseconds(800
 inline constexpr base::Duration kMaxWaitForRelease = std::chrono::seconds(30);
 // If a ReplicaSet has created no pod by then, a quota or an admission webhook refuses the pod.
 inline constexpr base::Duration kMaxWaitForCreation = std::chrono::seconds(10);
+// Karpenter creates a NodeClaim for a pending pod within this time.
+inline constexpr base::Duration kMaxWaitForLaunch = std::chrono::seconds(20);
 // An unready pod that is older than the default progress deadline is stuck rather than starting.
 inline constexpr base::Duration kMaxStartingAge = std::chrono::minutes(10);
 // This covers the delay before the drain of a spot node, and the evictor's last retry.

@@ -1,6 +1,7 @@
 #include "drains/eviction_attempts.h"
 
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 
 #include "base/parse_number.h"
@@ -11,6 +12,17 @@
 
 namespace stowage::drains {
 namespace {
+
+// It is indexed by HoldFailure.
+constexpr std::array<std::string_view, 4> kFailureNames = {"", "NotCreated", "Crashed",
+                                                           "Unschedulable"};
+
+// A later version may know more failures, and each of them ends the hold.
+HoldFailure failureNamed(std::string_view name) {
+  const auto index = std::ranges::find(kFailureNames, name) - kFailureNames.begin();
+  return index < std::ssize(kFailureNames) ? static_cast<HoldFailure>(index)
+                                           : HoldFailure::kNotCreated;
+}
 
 const base::Symbol* evictionAnnotationOf(const kubeapi::Pod& pod) {
   static const base::Symbol key(kEvictionAnnotation);
@@ -27,7 +39,7 @@ std::string attemptsJson(const kubeapi::Pod& pod, const EvictionAttempts& attemp
     out.text("heldSince", base::formatTime(attempts.held_since));
     out.number("holds", attempts.holds);
     if (attempts.failure != HoldFailure::kNone)
-      out.text("failure", attempts.failure == HoldFailure::kCrashed ? "Crashed" : "NotCreated");
+      out.text("failure", kFailureNames.at(static_cast<std::size_t>(attempts.failure)));
   });
   return text;
 }
@@ -48,8 +60,7 @@ std::optional<EvictionAttempts> recordedAttempts(const kubeapi::Pod& pod) {
     if (name == "lastAttempt") attempts.last = base::parseTime(value).value_or(base::WallTime());
     if (name == "heldSince")
       attempts.held_since = base::parseTime(value).value_or(base::WallTime());
-    if (name == "failure")
-      attempts.failure = value == "Crashed" ? HoldFailure::kCrashed : HoldFailure::kNotCreated;
+    if (name == "failure") attempts.failure = failureNamed(value);
     if (name == "holds") attempts.holds = base::parseNumber<int>(scan.value()).value_or(0);
   }
   if (!is_own || attempts.last <= base::WallTime()) return std::nullopt;

@@ -19,7 +19,7 @@ inline constexpr const char* kEvictionAnnotation = "stowage.dev/eviction";
 inline constexpr int kMaxHolds = 2;
 
 // Why the leader has given up the latest hold.
-enum class HoldFailure : std::uint8_t { kNone, kNotCreated, kCrashed };
+enum class HoldFailure : std::uint8_t { kNone, kNotCreated, kCrashed, kUnschedulable };
 
 struct EvictionAttempts {
   base::WallTime last{};

@@ -99,14 +99,15 @@ std::string whyHoldEnds(const MoveRules& rules, const kubeapi::PodPtr& pod,
   std::vector<kubeapi::PodPtr> replacements = replacementsUnderWay(rules, workload);
   std::erase(replacements, pod);
   if (hasStalled(rules, *pod, hold.held_since, replacements))
-    return "no new pod was ready in its usual time, or waiting for a node that is launching";
+    return "the new pod has not started in its usual time, or it has no node and Karpenter "
+           "launches none";
   if (!replacements.empty()) return {};
   // The leader should give a refused pod back first, but the drain must not depend on that.
   if (released && failure == HoldFailure::kNone)
     return failureOfSurge(rules, *released, 2 * kMaxWaitForCreation) == HoldFailure::kNotCreated
                ? describe(HoldFailure::kNotCreated)
                : "";
-  // Until the ReplicaSet has deleted the crashing pod, an eviction would leave that pod in its
+  // Until the ReplicaSet has deleted the failed surge pod, an eviction would leave that pod in its
   // backoff.
   if (failure != HoldFailure::kNone)
     return !released && surplusOf(rules, *pod) > 0 ? "" : describe(failure);

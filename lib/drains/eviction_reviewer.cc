@@ -10,6 +10,9 @@
 namespace stowage::drains {
 namespace {
 
+constexpr const char* kDeletedInHold =
+    "the pod was deleted during its hold, as happens at the end of a node's terminationGracePeriod";
+
 base::Counter& outageCounter(base::MetricSink& metrics, const char* cause) {
   return metrics.counter(
       "stowage_eviction_webhook_outages_total",
@@ -53,7 +56,8 @@ bool EvictionReviewer::awaitsPlace(const kubeapi::PodPtr& pod,
   if (!isReplica(*pod)) return false;
   const Facts facts(view_, pod, config);
   const auto was_tried = [&](const kubeapi::PodPtr& each) {
-    return each != pod && !each->meta.deletion_time &&
+    // A pod that a spread constraint blocks is replaced, and the next one needs the place.
+    return each != pod && !each->meta.deletion_time && !isBlockedBySpread(*each) &&
            replicaSetOfPod(facts.rules, *each) == replicaSetOfPod(facts.rules, *pod) &&
            (!each->spec.node_name.empty() ||
             kubeapi::findCondition(each->status.conditions, "PodScheduled") != nullptr);
@@ -143,20 +147,52 @@ void EvictionReviewer::report(const kubeapi::Pod& pod, const EvictionVerdict& ve
     recordNotHeld(pod, verdict.message);
 }
 
-void EvictionReviewer::observe(const kubeapi::PodPtr& before, const kubeapi::Pod& after,
-                               const config::SchedulerConfig& config) {
+void EvictionReviewer::reportOutage(const Outage& outage) {
   using enum EvictionVerdict::Result;
-  if (holdsOf(after) > holdsOf(*before)) metrics_.holds.increment();
-  if (before->meta.deletion_time || !after.meta.deletion_time || !evictionTimeOf(after) ||
-      !isReplica(*before) || !config.start_first.enabled)
+  if (outage.verdict.result == kTimedOut) metrics_.timed_out.increment();
+  if (outage.verdict.result == kUnprotected) metrics_.unprotected.increment();
+  if (outage.verdict.result == kError) metrics_.error.increment();
+  recordNotHeld(*outage.pod, outage.verdict.message);
+}
+
+// A standby sees the last renewal of the Lease one attempt late, and takes over one attempt after
+// its expiry. Each attempt can take more than two periods. Anything older had a leader.
+void EvictionReviewer::forgetReportedOutages(const config::SchedulerConfig& config) {
+  const config::LeaderElectionConfig& lease = config.leader_election;
+  const base::SteadyTime oldest = clock_.now() - lease.lease_duration - 5 * lease.retry_period;
+  while (!seen_as_standby_.empty() && seen_as_standby_.front().seen < oldest)
+    seen_as_standby_.pop_front();
+}
+
+void EvictionReviewer::reportOutagesOfHandover(const config::SchedulerConfig& config) {
+  const base::MutexLock lock(mutex_);
+  forgetReportedOutages(config);
+  for (const Outage& outage : seen_as_standby_) reportOutage(outage);
+  seen_as_standby_.clear();
+}
+
+void EvictionReviewer::observe(const kubeapi::PodPtr& before, const kubeapi::Pod& after,
+                               const config::SchedulerConfig& config, bool leads) {
+  if (leads && holdsOf(after) > holdsOf(*before)) metrics_.holds.increment();
+  if (before->meta.deletion_time || !after.meta.deletion_time || !isReplica(*before) ||
+      !config.start_first.enabled)
     return;
+  const bool was_evicted = evictionTimeOf(after).has_value();
+  if (!was_evicted && !isHeld(*before, clock_.wallNow())) return;
   const Facts facts(view_, before, config);
   if (!facts.is_selected_and_serves || !facts.siblings.empty()) return;
-  const EvictionVerdict verdict = explainOutage(facts.rules, before, recorder_.attemptsOf(*before));
-  if (verdict.result == kTimedOut) metrics_.timed_out.increment();
-  if (verdict.result == kUnprotected) metrics_.unprotected.increment();
-  if (verdict.result == kError) metrics_.error.increment();
-  recordNotHeld(*before, verdict.message);
+  if (!was_evicted && facts.rules.workloads().desiredReplicas(facts.workload).value_or(0) == 0)
+    return;
+  Outage outage{clock_.now(), before,
+                was_evicted ? explainOutage(facts.rules, before, recorder_.attemptsOf(*before))
+                            : EvictionVerdict{EvictionVerdict::Result::kTimedOut, kDeletedInHold}};
+  if (leads) {
+    reportOutage(outage);
+    return;
+  }
+  const base::MutexLock lock(mutex_);
+  forgetReportedOutages(config);
+  seen_as_standby_.push_back(std::move(outage));
 }
 
 void EvictionReviewer::forgetEndedDrains(const config::SchedulerConfig& config) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "drains/eviction_holds.h"
+#include "drains/hold_deadlines.h"
 #include "drains/release_roles.h"
 #include "drains/surge_capacity.h"
 #include "drains/surge_health.h"
@@ -77,6 +78,27 @@ bool wouldLoseItsPlace(const MoveRules& rules, const ReleasedPod& released) {
          !surgePodsInTheWay(rules, {}, {&released.surge, 1}).empty();
 }
 
+// A spread constraint ignores a terminating pod, so a fresh pod gets a node right after the
+// eviction. A pending one is tried again only when the old pod is gone, and other pods can take its
+// capacity meanwhile. It therefore waits only if Karpenter may launch a node for it in time.
+bool isPendingInVain(const MoveRules& rules, const ReleasedPod& released) {
+  if (released.surge == nullptr || !isBlockedBySpread(*released.surge) ||
+      rules.node(released.pod->spec.node_name) == nullptr)
+    return false;
+  if (rules.snapshot().node_claims.empty()) return true;
+  const base::WallTime now = rules.snapshot().taken;
+  const base::WallTime next_attempt = now + kDrainRetry;
+  const base::WallTime held_since = recordedAttempts(*released.pod)->held_since;
+  if (next_attempt >= holdDeadline(rules, *released.pod, held_since)) return true;
+  return released.surge->meta.creation_time <= now - kMaxWaitForLaunch &&
+         !isNodeLaunching(rules, next_attempt);
+}
+
+HoldFailure failureOfHold(const MoveRules& rules, const ReleasedPod& released) {
+  return isPendingInVain(rules, released) ? HoldFailure::kUnschedulable
+                                          : failureOfSurge(rules, released, kMaxWaitForCreation);
+}
+
 }  // namespace
 
 HoldController::Progress HoldController::release(const MoveRules& rules) {
@@ -107,8 +129,7 @@ HoldController::Progress HoldController::release(const MoveRules& rules) {
 // one. After the undo, the eviction leads to a fresh pod at once, as it does without Stowage.
 void HoldController::review(const MoveRules& rules, const ReleasedPod& released) {
   std::optional<GiveBack> reason = whyReleaseEnds(rules, released);
-  const HoldFailure failure =
-      reason ? HoldFailure::kNone : failureOfSurge(rules, released, kMaxWaitForCreation);
+  const HoldFailure failure = reason ? HoldFailure::kNone : failureOfHold(rules, released);
   if (failure == HoldFailure::kCrashed && wouldLoseItsPlace(rules, released)) {
     releaser_.endHold(*released.pod, failure);
   } else if (failure != HoldFailure::kNone) {

@@ -23,13 +23,22 @@ bool hasInterruptionTaint(const kubeapi::Node& node) {
   });
 }
 
-// Karpenter sets DisruptionReason when it chooses to remove a node, and not at an interruption. It
-// evicts only after deleting the NodeClaim, so an earlier eviction comes from somebody else.
+bool wasDeletedAtExpiry(const kubeapi::NodeClaim& claim) {
+  const kubeapi::ObjectMeta& meta = claim.meta;
+  const auto lifetime = config::parseGoDuration(claim.expire_after.view());
+  return lifetime && meta.creation_time && meta.deletion_time &&
+         *meta.deletion_time - *meta.creation_time >= *lifetime;
+}
+
+// Karpenter sets DisruptionReason for consolidation and drift, but neither at an expiry nor at an
+// interruption. It evicts only after deleting the NodeClaim, so an earlier eviction comes from
+// somebody else.
 const kubeapi::NodeClaim* voluntaryRemovalOf(const MoveRules& rules, const kubeapi::Node& node) {
   for (const kubeapi::NodeClaimPtr& claim : rules.snapshot().node_claims) {
     if (claim->node_name == node.meta.name &&
         (claim->meta.deletion_time || node.meta.deletion_time) &&
-        conditionWith(claim->conditions, "DisruptionReason", "True") != nullptr &&
+        (conditionWith(claim->conditions, "DisruptionReason", "True") != nullptr ||
+         wasDeletedAtExpiry(*claim)) &&
         !hasInterruptionTaint(node))
       return claim.get();
   }
@@ -81,6 +90,11 @@ base::WallTime holdDeadline(const MoveRules& rules, const kubeapi::Pod& pod, bas
   return std::min<base::WallTime>(deadline, noticed + *notice - grace - kSpotMargin);
 }
 
+bool isNodeLaunching(const MoveRules& rules, base::WallTime time) {
+  return std::ranges::any_of(rules.snapshot().node_claims,
+                             [&](const auto& claim) { return isLaunching(*claim, time); });
+}
+
 bool hasStalled(const MoveRules& rules, const kubeapi::Pod& pod, base::WallTime since,
                 std::span<const kubeapi::PodPtr> replacements) {
   const base::WallTime now = rules.snapshot().taken;
@@ -89,9 +103,7 @@ bool hasStalled(const MoveRules& rules, const kubeapi::Pod& pod, base::WallTime 
   return std::ranges::none_of(replacements, [&](const kubeapi::PodPtr& each) {
     if (!each->spec.node_name.empty()) return bindingTimeOf(*each) > now - allowance;
     // A scheduler must first have had the chance to bind a pod that replaces an evicted surge pod.
-    if (each->meta.creation_time > now - kMaxWaitForCreation) return true;
-    return std::ranges::any_of(rules.snapshot().node_claims,
-                               [&](const auto& claim) { return isLaunching(*claim, now); });
+    return each->meta.creation_time > now - kMaxWaitForCreation || isNodeLaunching(rules, now);
   });
 }
 

@@ -108,11 +108,7 @@ bool mustKeepSurgePod(const MoveRules& rules, const ReleasedPod& released) {
 }
 
 std::string spreadWarningFor(const kubeapi::Pod& pod) {
-  const auto counts_old_pod = [&](const kubeapi::TopologySpreadConstraint& rule) {
-    return rule.do_not_schedule && kubeapi::matches(rule.label_selector, pod.meta.labels) &&
-           std::ranges::count(rule.match_label_keys, Symbol(snapshot::kTemplateHash)) == 0;
-  };
-  if (std::ranges::none_of(pod.spec.spread, counts_old_pod)) return {};
+  if (!spreadCountsReleasedPod(pod)) return {};
   return "; its topologySpreadConstraints count the old pod, which can block the new pod or leave "
          "the replicas skewed, so add matchLabelKeys: [pod-template-hash]";
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "snapshot/pod_moves.h"
+#include "snapshot/released_pods.h"
 
 namespace stowage::drains {
 namespace {
@@ -17,6 +18,22 @@ bool isStarting(const kubeapi::Pod& pod, base::WallTime now) {
 
 bool isCrashing(const kubeapi::Pod& pod) {
   return pod.status.restarts >= kRestartsOfCrash && !snapshot::countsAsReady(pod);
+}
+
+bool spreadCountsReleasedPod(const kubeapi::Pod& pod) {
+  return std::ranges::any_of(pod.spec.spread, [&](const kubeapi::TopologySpreadConstraint& rule) {
+    return rule.do_not_schedule && kubeapi::matches(rule.label_selector, pod.meta.labels) &&
+           std::ranges::count(rule.match_label_keys, Symbol(snapshot::kTemplateHash)) == 0;
+  });
+}
+
+// A scheduler checks a node's capacity first, and names only the first filter that fails. The
+// message is that of kube-scheduler's plugin PodTopologySpread.
+bool isBlockedBySpread(const kubeapi::Pod& surge) {
+  const kubeapi::Condition* scheduled =
+      kubeapi::findCondition(surge.status.conditions, "PodScheduled");
+  return surge.spec.node_name.empty() && scheduled != nullptr && spreadCountsReleasedPod(surge) &&
+         scheduled->message.find("didn't match pod topology spread") != std::string::npos;
 }
 
 // A very long time means that the pod has been unready in between.
@@ -62,6 +79,9 @@ HoldFailure failureOfSurge(const MoveRules& rules, const ReleasedPod& released,
 }
 
 const char* describe(HoldFailure failure) {
+  if (failure == HoldFailure::kUnschedulable)
+    return "the new pod gets no node, because its topologySpreadConstraints count the old pod; add "
+           "matchLabelKeys: [pod-template-hash]";
   return failure == HoldFailure::kCrashed
              ? "the new pod keeps crashing, perhaps because the old pod holds a lock"
              : "no new pod was created, perhaps because of a quota";

@@ -18,6 +18,7 @@ struct NodeClaim {
   // NodeClaim that has a terminationGracePeriod.
   std::optional<WallTime> termination_time;
   Symbol termination_grace_period;  // A duration such as "48h", or empty.
+  Symbol expire_after;              // A duration, "Never", or empty.
 };
 using NodeClaimPtr = std::shared_ptr<const NodeClaim>;
 

@@ -237,10 +237,11 @@ void Reporter::released(const kubeapi::Pod& pod, snapshot::Release::Purpose purp
 void Reporter::notReleased(const kubeapi::Pod& pod, const char* cause, const std::string& why) {
   base::log().warn("pod holds up a drain",
                    {{"pod", kubeapi::objectKey(pod.meta)}, {"reason", why}});
-  onPod(pod, "NotReleased",
-        fmt::format("{}: its budget blocks a drain of node {}, and no new pod starts first: {}",
-                    cause, pod.spec.node_name.view(), why),
-        true);
+  onPod(
+      pod, "NotReleased",
+      fmt::format("{}: a drain of node {} must wait for this pod, and no new pod starts first: {}",
+                  cause, pod.spec.node_name.view(), why),
+      true);
 }
 
 void Reporter::givenBack(const kubeapi::Pod& pod, snapshot::Release::Purpose purpose,

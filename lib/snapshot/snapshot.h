@@ -29,7 +29,7 @@ struct Snapshot {
   Controllers controllers;                                   // read only for questions about moves
   ObjectList<kubeapi::NetworkPolicy> network_policies;       // likewise
   ObjectList<kubeapi::HorizontalPodAutoscaler> autoscalers;  // likewise
-  // Only the scheduler reads these, for its eviction webhook.
+  // Only the scheduler reads these, to limit the holds of evictions.
   std::vector<kubeapi::NodeClaimPtr> node_claims;
   // Which of Services, budgets and NetworkPolicies could not be read: "services"; empty: none.
   std::string unread_selectors;

@@ -48,8 +48,7 @@ void EvictionWebhook::announceMetrics(base::MetricSink& metrics) {
 
 EvictionWebhook::EvictionWebhook(const Options& options, Dependencies dependencies)
     : deps_(std::move(dependencies)),
-      node_claims_(deps_.api, deps_.clock, deps_.degraded),
-      caches_(deps_.api, deps_.watches, deps_.controllers, node_claims_),
+      caches_(deps_.api, deps_.watches, deps_.controllers, deps_.node_claims),
       reviewer_(caches_, deps_.clock, deps_.events, deps_.metrics),
       handler_(caches_, reviewer_, deps_.clock, deps_.metrics),
       dropped_calls_(deps_.metrics),
@@ -79,12 +78,12 @@ void EvictionWebhook::stop() {
   supervising_ = {};
   server_.stop();
   recording_ = {};
-  node_claims_.stop();
+  deps_.node_claims.stop();
 }
 
 void EvictionWebhook::onUpdate(const kubeapi::PodPtr& before, const kubeapi::PodPtr& after) {
-  if (deps_.leads && before->meta.uid == after->meta.uid)
-    reviewer_.observe(before, *after, *deps_.config());
+  if (before->meta.uid == after->meta.uid)
+    reviewer_.observe(before, *after, *deps_.config(), deps_.leads);
 }
 
 // cert-manager may issue the certificate only after the scheduler has started.
@@ -106,9 +105,11 @@ void EvictionWebhook::supervise(const std::stop_token& stop) {
   base::SteadyTime next_event{};
   while (deps_.clock.sleepFor(std::chrono::seconds(1), stop)) {
     keepServing();
-    if (!node_claims_.hasStarted() && caches_.hasKarpenterNodes()) node_claims_.start();
+    if (!deps_.node_claims.hasStarted() && caches_.hasKarpenterNodes()) deps_.node_claims.start();
     reviewer_.forgetEndedDrains(*deps_.config());
-    if (!deps_.leads || deps_.clock.now() < next_test) continue;
+    if (!deps_.leads) continue;
+    reviewer_.reportOutagesOfHandover(*deps_.config());
+    if (deps_.clock.now() < next_test) continue;
     std::vector<std::string> namespaces;
     if (const auto config = deps_.config(); config->start_first.enabled)
       namespaces = caches_.protectedNamespaces(config->all_namespaces);

@@ -24,6 +24,7 @@ class EvictionWebhook final : private k8sclient::CacheHandler<kubeapi::Pod> {
     scheduling::EventSink& events;
     Watches& watches;
     ControllerWatches& controllers;
+    NodeClaimWatch& node_claims;
     DegradedFeatures& degraded;
     serving::HealthRegistry& health;
     serving::AccessReviewer& reviewer;
@@ -51,7 +52,6 @@ class EvictionWebhook final : private k8sclient::CacheHandler<kubeapi::Pod> {
   void supervise(const std::stop_token& stop);
 
   const Dependencies deps_;
-  NodeClaimWatch node_claims_;
   EvictionCaches caches_;
   drains::EvictionReviewer reviewer_;
   EvictionHandler handler_;

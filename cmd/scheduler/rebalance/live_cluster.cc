@@ -99,6 +99,7 @@ base::Result<snapshot::Snapshot> LiveCluster::snapshot() {
   if (!snapshot) return base::fail(base::Code::kUnavailable, kLoopIsBusy);
   snapshot->objects = access_.objects();
   if (base::Status added = controllers_.addTo(*snapshot); !added.ok()) return base::fail(added);
+  if (access_.node_claims) snapshot->node_claims = access_.node_claims();
   snapshot->taken = access_.clock.wallNow();
   return std::move(*snapshot);
 }

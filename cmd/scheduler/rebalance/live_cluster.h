@@ -25,6 +25,7 @@ struct ClusterAccess {
   std::string history_namespace;
   std::string history_name;
   std::uint64_t seed = 0;
+  std::function<std::vector<kubeapi::NodeClaimPtr>()> node_claims = {};
 };
 
 class LiveCluster final : public rebalancing::Cluster {

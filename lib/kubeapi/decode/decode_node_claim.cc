@@ -14,6 +14,7 @@ void decodeInto(JsonReading& reading, JsonElement element, NodeClaim& out) {
       readObject(reading, value, [&](std::string_view name, JsonElement field) {
         if (name == "terminationGracePeriod")
           readValue(reading, field, out.termination_grace_period);
+        if (name == "expireAfter") readValue(reading, field, out.expire_after);
       });
     } else if (key == "status") {
       readObject(reading, value, [&](std::string_view name, JsonElement field) {

@@ -52,6 +52,20 @@ class Deadlines(WebhookCase):
         self.assertEqual(pool.drain(), {"web"})
         self.assertIn("deadline", pool.await_event("NotHeld", "web"))
 
+    def test_a_surge_pod_that_a_spread_constraint_blocks_is_removed_before_the_eviction(self):
+        """kube-scheduler would try that pod again only when the old one has stopped."""
+        pool = self.pool()
+        rule = {"maxSkew": 1, "topologyKey": objects.ZONE, "whenUnsatisfiable": "DoNotSchedule"}
+        pool.deploy(
+            "web", pod={"topologySpreadConstraints": [rule | {"labelSelector": {"matchLabels": {"app": "web"}}}]}
+        )
+        pool.await_settled()
+        pool.add_node("other-zone", labels={objects.ZONE: "zone-1"}, **CORDON)
+        pool.prepare_drain()
+        self.assertEqual(pool.drain(), {"web"})
+        self.assertIn("matchLabelKeys", pool.await_event("GivenBack", "web"))
+        self.assertIn("matchLabelKeys", pool.await_event("NotHeld", "web"))
+
     def test_a_quota_ends_the_hold_before_the_deadline(self):
         pool, _ = self.single_replica()
         quota = {"metadata": {"name": "pods"}, "spec": {"hard": {"pods": str(pool.replicas.total())}}}

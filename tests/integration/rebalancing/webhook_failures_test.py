@@ -63,6 +63,14 @@ class Failures(WebhookCase):
         self.assertEqual(pool.finish(drain), set())
         self.assertEqual([each.uid for each in pool.pods("web")], [surge.uid])
 
+    def test_the_next_leader_reports_an_outage_that_had_no_leader(self):
+        pool = self.pool()
+        pool.deploy("web", strategy={"type": "Recreate"})
+        pool.prepare_drain()
+        self.cluster.kill(self.cluster.leader())
+        self.assertEqual(pool.drain(), {"web"})
+        self.assertIn("Recreate", pool.await_event("NotHeld", "web"))
+
     def test_an_unreachable_webhook_is_reported_and_cordoned_nodes_take_turns(self):
         cluster, pool, leader = self.cluster, self.pool(), self.cluster.leader()
         self.await_degraded("eviction-webhook", [leader], False)

@@ -64,7 +64,7 @@ class DrainPlayer {
   int next_ = 0;
   int last_change_ = 0;
   std::map<Symbol, std::string> states_;
-  std::set<Symbol> unreported_;  // The UIDs of last ready pods that were evicted under a leader.
+  std::set<Symbol> unreported_;  // The UIDs of last ready pods that were evicted while Stowage ran.
   DrainOutcome outcome_;
 };
 
@@ -95,6 +95,7 @@ void DrainPlayer::addWorkload(const DrainStory::Workload& drawn) {
           .scheduler("default-scheduler")
           .owner(drawn.kind == Kind::kStatefulSet ? "StatefulSet" : "Deployment", name);
   if (drawn.kind == Kind::kPolicyEngine) pod.ns("kyverno");
+  if (drawn.kind == Kind::kZoneSpread) pod.spread(1, "topology.kubernetes.io/zone", "app=" + name);
   std::vector<Symbol> nodes;
   for (const char node : drawn.nodes) nodes.emplace_back(std::string(1, node));
   ModelWorkload& workload = cluster_.add(pod.edit(), nodes);
@@ -151,7 +152,7 @@ void DrainPlayer::evict(Evictor& evictor) {
     if (!cluster_.requestEviction(pod)) {
       evictor.has_succeeded = false;
       if (story_.one_by_one) break;
-    } else if (was_ready && !cluster_.rebalancer_hangs &&
+    } else if (was_ready && cluster_.webhook_works &&
                std::ranges::none_of(pod.workload->members, &ModelPod::ready)) {
       unreported_.insert(pod.object->meta.uid);
     }

@@ -25,11 +25,12 @@ DrainStory::Workload drawDrainedWorkload(base::Rng& rng, bool is_policy_engine) 
   DrainStory::Workload workload;
   if (rng.below(3) == 0)
     workload.kind = drawOne(rng, {kRecreate, kStatefulSet, kSecondPodCrashes, kSecondPodWaits,
-                                  kRollout, kBrokenRollout});
+                                  kRollout, kBrokenRollout, kZoneSpread});
   if (is_policy_engine) workload.kind = kPolicyEngine;
   workload.nodes = drawOne<const char*>(
       rng, {"a", "a", "a", "a", "b", "ac", "ac", "ac", "aa", "ab", "abc", "aac", "aaa"});
-  if (is_policy_engine || workload.kind == kSecondPodCrashes || workload.kind == kSecondPodWaits)
+  if (is_policy_engine || workload.kind == kSecondPodCrashes || workload.kind == kSecondPodWaits ||
+      workload.kind == kZoneSpread)
     workload.nodes.resize(1);
   if (rng.below(5) == 0)
     workload.budget = drawOne(rng, {kOneUnavailable, kOneUnavailable, kBlocking});
@@ -66,12 +67,13 @@ std::string describe(const DrainStory& story) {
   std::string text;
   int index = 0;
   for (const DrainStory::Workload& each : story.workloads) {
-    text += fmt::format(
-        "w{}: {} on {}{}, start {}, stop {}, minReadySeconds {}\n", index++,
-        nameAmong(each.kind, {"plain", "Recreate", "StatefulSet", "second pod crashes",
-                              "second pod waits", "rollout", "broken rollout", "policy engine"}),
-        each.nodes, nameAmong(each.budget, {"", ", maxUnavailable 1", ", blocking budget"}),
-        each.start, each.stop, each.min_ready);
+    text += fmt::format("w{}: {} on {}{}, start {}, stop {}, minReadySeconds {}\n", index++,
+                        nameAmong(each.kind, {"plain", "Recreate", "StatefulSet",
+                                              "second pod crashes", "second pod waits", "rollout",
+                                              "broken rollout", "policy engine", "zone spread"}),
+                        each.nodes,
+                        nameAmong(each.budget, {"", ", maxUnavailable 1", ", blocking budget"}),
+                        each.start, each.stop, each.min_ready);
   }
   text += fmt::format("evicts {}, retry {}", story.one_by_one ? "one by one" : "all at once",
                       story.retry);

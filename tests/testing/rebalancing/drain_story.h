@@ -20,6 +20,7 @@ struct DrainStory {
     kRollout,
     kBrokenRollout,
     kPolicyEngine,  // No other pod can be created or patched while it is down.
+    kZoneSpread,    // Its spread constraint keeps a second pod off all open nodes.
   };
   enum class Budget : std::uint8_t { kNone, kOneUnavailable, kBlocking };
   struct Workload {

@@ -163,7 +163,7 @@ void ModelCluster::edit(ModelPod& pod, const std::function<void(kubeapi::Pod&)>&
   next->meta.resource_version = nextVersion();
   const kubeapi::PodPtr before = std::exchange(pod.object, next);
   scheduler_->handle(PodChange{before, next});
-  if (webhook_works && !rebalancer_hangs) webhook->observe(before, *next);
+  if (webhook_works) webhook->observe(before, *next);
 }
 
 void ModelCluster::setReadySince(ModelPod& pod, bool ready, base::WallTime since) {
@@ -246,21 +246,34 @@ std::vector<kubeapi::PodPtr> ModelCluster::waitingFor(const Symbol& node) const 
 
 // ---- the other programs ----
 
-void ModelCluster::setUnschedulable(ModelPod& pod) {
-  if (!pod.object->status.conditions.empty()) return;
-  edit(pod, [](kubeapi::Pod& object) {
-    object.status.conditions = {{"PodScheduled", "False", "Unschedulable", "", {}}};
+void ModelCluster::setUnschedulable(ModelPod& pod, const std::string& message) {
+  const auto& conditions = pod.object->status.conditions;
+  if (!conditions.empty() && (message.empty() || conditions[0].message == message)) return;
+  edit(pod, [&](kubeapi::Pod& object) {
+    object.status.conditions = {{"PodScheduled", "False", "Unschedulable", message, {}}};
   });
 }
 
-// It prefers the emptiest node, and knows only cpu, cordons and unreachable nodes.
+// It prefers the emptiest node, and knows only cpu, cordons and unreachable nodes. A spread
+// constraint is read as if all open nodes were in the zone of the pod's siblings.
 void ModelCluster::runKubeScheduler(ModelPod& pod) {
   Symbol best;
   for (const auto& [name, node] : nodes) {
     if (node->unschedulable || unreachable_.contains(name)) continue;
     if (freeCpu(name) >= (best.empty() ? pod.cpu() : freeCpu(best))) best = name;
   }
-  best.empty() ? setUnschedulable(pod) : bind(pod, best);
+  if (best.empty()) return setUnschedulable(pod);
+  // The constraint ignores terminating pods, but a pod that it has rejected is tried again only
+  // when a sibling is gone.
+  const std::string skewed = "1 node(s) didn't match pod topology spread constraints";
+  const auto& conditions = pod.object->status.conditions;
+  const bool was_rejected = !conditions.empty() && conditions[0].message == skewed;
+  const auto is_counted = [&](const ModelPod* other) {
+    return nodes.contains(other->node()) && (was_rejected || !other->terminates());
+  };
+  if (!pod.object->spec.spread.empty() && std::ranges::any_of(pod.workload->members, is_counted))
+    return setUnschedulable(pod, skewed);
+  bind(pod, best);
 }
 
 // The kubelet restarts a container after 10 seconds, and doubles that time up to five minutes.

@@ -241,7 +241,7 @@ class ModelCluster final : private rebalancing::Cluster {
   void tryLock(ModelPod& pod);
   void runKubelet(ModelPod& pod);
   void runKubelets();
-  void setUnschedulable(ModelPod& pod);
+  void setUnschedulable(ModelPod& pod, const std::string& message = "");
   void runKubeScheduler(ModelPod& pod);
   void answerScheduler();
   std::string nextVersion() { return std::to_string(++last_version_); }

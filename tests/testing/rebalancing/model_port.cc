@@ -150,6 +150,7 @@ base::Result<snapshot::Snapshot> ModelCluster::snapshot() {
   if (!may_read_services) all.unread_selectors = "services";
   all.taken = clock.wallNow();
   all.memory = scheduler_->avoidedNodes();
+  all.node_claims = node_claims;
   return all;
 }
 

@@ -18,12 +18,13 @@ drains::EvictionVerdict ModelWebhook::ask(const kubeapi::Pod& evicted) {
 void ModelWebhook::flush() {
   reviewer_.forgetEndedDrains(cluster_.config);
   reviewer_.recorder().flush({});
+  if (!cluster_.rebalancer_hangs) reviewer_.reportOutagesOfHandover(cluster_.config);
 }
 
 // A late watch delivers the update later, together with all that came before it.
 void ModelWebhook::observe(const kubeapi::PodPtr& before, const kubeapi::Pod& after) {
   auto frozen = std::exchange(cluster_.watches_frozen.objects, std::nullopt);
-  reviewer_.observe(before, after, cluster_.config);
+  reviewer_.observe(before, after, cluster_.config, !cluster_.rebalancer_hangs);
   cluster_.watches_frozen.objects = std::move(frozen);
 }
 

@@ -166,6 +166,18 @@ TEST_F(HoldFailures, TheSecondRestartOfTheSurgePodLeadsToAFreshPod) {
   EXPECT_THAT(notHeldEvents(), ElementsAre(HasSubstr("keeps crashing")));
 }
 
+TEST_F(HoldFailures, ASurgePodThatASpreadConstraintBlocksLeadsToAFreshPod) {
+  ModelWorkload& web =
+      withoutBudget(makePod("web").scheduler("default-scheduler").spread(1, "zone", "app=web"));
+  web.grace = 5min;
+  cordon();
+  EXPECT_LE(heldFor(web), 3 * kTick);
+  cluster.drain("a");
+  cluster.run(kTick + web.startup);
+  EXPECT_TRUE(web.members.back()->ready);
+  EXPECT_THAT(notHeldEvents(), ElementsAre(HasSubstr("matchLabelKeys")));
+}
+
 TEST_F(HoldFailures, APauseUntilTheDeadlineIsTheSignalOfAnOlderLeader) {
   const ModelWorkload& web = withoutBudget("web");
   cordon();
@@ -192,6 +204,31 @@ TEST_F(HoldFailures, TheLeaderReportsOnlyTheEvictionOfALastReadyPod) {
   EXPECT_THAT(notHeldEvents(), ElementsAre(HasSubstr("StatefulSet"), HasSubstr("did not reach")));
   EXPECT_EQ(metric("eviction_webhook_outages_total", "cause=unprotected"), 1);
   EXPECT_EQ(metric("eviction_webhook_outages_total", "cause=error"), 1);
+}
+
+TEST_F(HoldFailures, TheDeletionOfAHeldPodIsReported) {
+  const ModelWorkload& web = withoutBudget("web");
+  cluster.registry_down = true;
+  cordon();
+  run(20s, true);
+  cluster.terminate(*web.members.at(0));
+  EXPECT_THAT(notHeldEvents(), ElementsAre(HasSubstr("deleted during its hold")));
+}
+
+TEST_F(HoldFailures, ANewLeaderReportsOnlyTheOutagesOfTheHandover) {
+  cluster.rebalancer_hangs = true;
+  cordon();
+  for (const char* name : {"earlier", "recent"}) {
+    run(1min);
+    cluster.add(makePod(name).owner("StatefulSet", name).cpu("1").edit(), {"a"});
+    cluster.drain("a");
+  }
+  run(15s);
+  EXPECT_THAT(notHeldEvents(), ElementsAre());
+  cluster.rebalancer_hangs = false;
+  run(1min);
+  EXPECT_THAT(notHeldEvents(), ElementsAre(HasSubstr("recent")));
+  EXPECT_EQ(metric("eviction_webhook_outages_total", "cause=unprotected"), 1);
 }
 
 }  // namespace

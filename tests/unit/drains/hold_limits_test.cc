@@ -161,6 +161,33 @@ TEST_F(KarpenterHolds, ASpotNodeKeepsItsShortLimitUnlessTheRemovalIsVoluntary) {
   EXPECT_EQ(ask(pending("api")), Verdict::kUnprotected);
 }
 
+TEST_F(KarpenterHolds, AnExpiryCountsAsVoluntary) {
+  const auto decoded = kubeapi::Decoder<kubeapi::NodeClaim>().object(
+      R"({"metadata":{"name":"a"},"spec":{"expireAfter":"720h"}})");
+  claim_->expire_after = decoded.value()->expire_after;
+  claim_->conditions.clear();
+  claim_->meta.creation_time = *claim_->meta.deletion_time - 719h;
+  EXPECT_EQ(heldFor(pending("web")), 90s);
+  claim_->meta.creation_time = *claim_->meta.deletion_time - 720h;
+  EXPECT_EQ(heldFor(pending("api")), 10min);
+  claim_->expire_after = "Never";
+  EXPECT_EQ(heldFor(pending("shop")), 90s);
+}
+
+TEST_F(KarpenterHolds, ASurgePodThatASpreadConstraintBlocksWaitsForALaunchingNode) {
+  const ModelWorkload& web =
+      withoutBudget(makePod("web").scheduler("default-scheduler").spread(1, "zone", "app=web"));
+  const base::Duration time = heldFor(web);
+  EXPECT_GE(time, 10min - 15s);
+  EXPECT_LT(time, 10min);
+  EXPECT_EQ(web.members.size(), 1U) << "the pending surge pod is removed before the eviction";
+  cluster.node_claims.pop_back();
+  const base::Duration without_launch = heldFor(
+      withoutBudget(makePod("api").scheduler("default-scheduler").spread(1, "zone", "app=api")));
+  EXPECT_GE(without_launch, 20s);
+  EXPECT_LE(without_launch, 20s + 3 * kTick);
+}
+
 TEST_F(KarpenterHolds, AnEvictionBeforeKarpentersOwnKeepsNinetySeconds) {
   claim_->meta.deletion_time.reset();
   EXPECT_EQ(heldFor(pending("web")), 90s);

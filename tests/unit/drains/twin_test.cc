@@ -39,8 +39,8 @@ int total(const DrainOutcome& outcome, Field field) {
 // The new pod has capacity, and is ready before the deadline and while the old machine is on.
 bool canStartInTime(const DrainStory& story, const DrainStory::Workload& workload) {
   if (story.capacity != Capacity::kPlenty || story.fault == Fault::kNoScheduler) return false;
-  for (const Kind kind :
-       {Kind::kRecreate, Kind::kStatefulSet, Kind::kSecondPodCrashes, Kind::kSecondPodWaits}) {
+  for (const Kind kind : {Kind::kRecreate, Kind::kStatefulSet, Kind::kSecondPodCrashes,
+                          Kind::kSecondPodWaits, Kind::kZoneSpread}) {
     if (workload.kind == kind) return false;
   }
   // allNamespaces does not select a system pod that a budget blocks.
@@ -91,14 +91,17 @@ std::set<Harm> compare(const DrainStory& story, const DrainOutcome& with,
   return harms;
 }
 
-// If pods compete for capacity, either side can be lucky. A harm then counts only if Stowage has it
-// in every order of scheduling, and the control avoids it in several.
+// If pods compete for capacity, or can land on the node that is drained next, either side can be
+// lucky. A harm then counts only if Stowage has it in every order of scheduling, and the control
+// avoids it in several.
 std::set<Harm> harmsOf(const DrainStory& story) {
   constexpr std::uint64_t kOrders = 16;
   const DrainOutcome with = playDrainStory(story, true, 0);
   const DrainOutcome control = playDrainStory(story, false, 0);
   std::set<Harm> harms = compare(story, with, control);
-  if (story.capacity != Capacity::kShort && story.capacity != Capacity::kNodeArrives) return harms;
+  if (story.capacity != Capacity::kShort && story.capacity != Capacity::kNodeArrives &&
+      !story.second_drain)
+    return harms;
   std::erase_if(harms, [&](Harm harm) {
     if (harm == kUnreported || harm == kStillReleased) return false;
     std::uint64_t avoided = 1;
@@ -131,14 +134,16 @@ std::string_view exceptionFor(const DrainStory& story, Harm harm) {
       story.capacity == Capacity::kShort || story.capacity == Capacity::kNodeArrives;
   const bool has_crashes =
       any([](const auto& each) { return each.kind == Kind::kSecondPodCrashes; });
+  const bool has_spread = any([](const auto& each) { return each.kind == Kind::kZoneSpread; });
   if (harm == kUnreported || harm == kStillReleased) return {};
   // The evictor never reaches the later pods, and Stowage evicts no pod itself.
   if (story.one_by_one && story.removesMachines() && !playDrainStory(story, true, 0).drained_at)
     return "holds add up, and the machine is removed";
   if (harm == kUnprotected) return {};
   // Stowage cannot know that the old pod is dead, or that its replacement would now start.
-  if (story.removesMachines() && (story.capacity == Capacity::kFullQuota ||
-                                  (has_crashes && !playDrainStory(story, true, 0).drained_at)))
+  if (story.removesMachines() &&
+      (story.capacity == Capacity::kFullQuota ||
+       ((has_crashes || has_spread) && !playDrainStory(story, true, 0).drained_at)))
     return "no second pod can run, and the machine is removed";
   // Only a leader releases pods, and the next one takes over after 15 seconds.
   if (story.fault == Fault::kNewLeader && story.removesMachines() &&
