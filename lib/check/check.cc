@@ -54,6 +54,7 @@ std::vector<CheckFinding> checkCluster(const CheckInput& input,
   checkRouting(input, snapshot, findings);
   checkReleases(&input, snapshot, findings);
   checkKarpenterDrift(input, snapshot, findings);
+  checkKarpenterOptOuts(input, snapshot, findings);
   checkPodMovers(input, snapshot, findings);
   checkEvictionWebhook(input, snapshot, findings);
   checkDuplicateSchedulers(input.scheduled, findings);

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -134,6 +135,7 @@ struct CheckInput {
   // have none. They are read only if startFirst is on.
   std::vector<std::string> pools_without_grace = {};
   std::vector<std::string> drifted_without_grace = {};
+  std::set<std::string> nodes_with_grace = {};  // Their NodeClaims have such a period.
   PodMovers movers = {};
   // It is absent if the configurations could not be read.
   std::optional<std::vector<WebhookConfiguration>> webhooks = {};

@@ -5,9 +5,11 @@
 #include <set>
 
 #include "check/rules.h"
+#include "conventions/pod_marks.h"
 #include "input/missing_input.h"
 #include "shell/command.h"
 #include "simulation/eviction_api.h"
+#include "snapshot/pod_moves.h"
 
 namespace stowage::check {
 
@@ -51,6 +53,29 @@ void checkKarpenterDrift(const CheckInput& input, const snapshot::Snapshot& snap
            input::firstFewNames(stuck),
        "delete them one at a time. Karpenter then drains each node, and respects the budgets",
        {shell::kubectl("delete node").arg(stuck.front()).text()}});
+}
+
+// With the period, Karpenter also takes a node that has annotated pods. It launches no replacement
+// for them beforehand, so their outage is longer than without the annotation.
+void checkKarpenterOptOuts(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                           std::vector<CheckFinding>& out) {
+  std::vector<std::string> names;
+  for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
+    if (!snapshot::isActive(*pod) || pod->spec.runs_to_completion || pod->spec.node_name.empty() ||
+        !input.nodes_with_grace.contains(pod->spec.node_name.str()))
+      continue;
+    const auto mark = conventions::optOutOf(*pod, snapshot.taken);
+    if (mark && mark->name == "karpenter.sh/do-not-disrupt")
+      names.push_back(kubeapi::objectKey(pod->meta));
+  }
+  if (names.empty()) return;
+  std::ranges::sort(names);
+  out.push_back({Severity::kNote, "karpenter",
+                 "if their node drifts or expires, Karpenter deletes these pods at the end of its "
+                 "terminationGracePeriod despite do-not-disrupt, and only then launches a node for "
+                 "them: " +
+                     input::firstFewNames(names),
+                 "move them to a stable pool (docs/guides/savings.md)"});
 }
 
 }  // namespace stowage::check

@@ -22,6 +22,8 @@ void checkReleases(const CheckInput* input, const snapshot::Snapshot& snapshot,
                    std::vector<CheckFinding>& out);
 void checkKarpenterDrift(const CheckInput& input, const snapshot::Snapshot& snapshot,
                          std::vector<CheckFinding>& out);
+void checkKarpenterOptOuts(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                           std::vector<CheckFinding>& out);
 void checkPodMovers(const CheckInput& input, const snapshot::Snapshot& snapshot,
                     std::vector<CheckFinding>& out);
 void checkEvictionWebhook(const CheckInput& input, const snapshot::Snapshot& snapshot,

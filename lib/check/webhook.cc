@@ -123,8 +123,8 @@ void noteUnheldReplicas(const InstalledProgram& program, const snapshot::Snapsho
                  "a drain takes these single replicas down, because the eviction webhook cannot "
                  "hold them: " +
                      names,
-                 "docs/reference/causes.md explains each cause. If an autoscaler consolidates "
-                 "nodes, protect these pods as docs/guides/savings.md describes"});
+                 "docs/reference/causes.md explains each cause. An autoscaler also evicts them, "
+                 "unless you have protected them as docs/guides/savings.md describes"});
 }
 
 }  // namespace

@@ -44,7 +44,9 @@ void noteConsolidation(const nlohmann::json& pool, check::PodMovers& movers) {
   if (!fieldAt(pool, "/spec/replicas").is_null()) return;
   const nlohmann::json budgets = listAt(pool, "/spec/disruption/budgets");
   if (textAt(pool, "/spec/disruption/consolidationPolicy") == "WhenEmpty") {
-    movers.when_empty_pools.push_back(textAt(pool, "/metadata/name"));
+    // Pods that tolerate a taint may be there to escape consolidation (docs/guides/savings.md).
+    if (listAt(pool, "/spec/template/spec/taints").empty())
+      movers.when_empty_pools.push_back(textAt(pool, "/metadata/name"));
   } else if (textAt(pool, "/spec/disruption/consolidateAfter") != "Never" &&
              std::none_of(budgets.begin(), budgets.end(), forbidsConsolidation)) {
     movers.consolidating_pools.push_back(textAt(pool, "/metadata/name"));
@@ -86,7 +88,10 @@ void CheckReader::readKarpenter(const snapshot::ClusterObjects& objects) {
   }
   if (!starts_first) return;
   for (const nlohmann::json& claim : list("nodeclaims")) {
-    if (!textAt(claim, "/spec/terminationGracePeriod").empty()) continue;
+    if (!textAt(claim, "/spec/terminationGracePeriod").empty()) {
+      input_.nodes_with_grace.insert(textAt(claim, "/status/nodeName"));
+      continue;
+    }
     for (const nlohmann::json& condition : listAt(claim, "/status/conditions")) {
       if (textAt(condition, "/type") == "Drifted" && textAt(condition, "/status") == "True")
         input_.drifted_without_grace.push_back(textAt(claim, "/status/nodeName"));

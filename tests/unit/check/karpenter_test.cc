@@ -25,6 +25,15 @@ TEST_F(CheckTest, IgnoresADriftedNodeOnWhichNoBudgetBlocksAPod) {
   EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("drifted")));
 }
 
+TEST_F(CheckTest, WarnsThatAGracePeriodOverridesDoNotDisrupt) {
+  input_.nodes_with_grace = {"n1"};
+  objects_.put(makePod("db").node("n1").annotation("karpenter.sh/do-not-disrupt", "true").build());
+  objects_.put(
+      makePod("safe").node("n2").annotation("karpenter.sh/do-not-disrupt", "true").build());
+  objects_.put(makePod("web").node("n1").build());
+  EXPECT_THAT(textsOf(run()), ::testing::Contains(::testing::EndsWith("for them: default/db")));
+}
+
 }  // namespace
 
 }  // namespace stowage::check

@@ -250,6 +250,12 @@ TEST_F(Evictions, KarpenterShouldConsolidateWithTheWebhook) {
   EXPECT_THAT(report(), HasSubstr("scheduler.evictionWebhook.enabled=true"));
 }
 
+TEST_F(Evictions, AStablePoolKeepsItsPolicy) {
+  setNodePool(R"({"disruption": {"consolidationPolicy": "WhenEmpty"},
+      "template": {"spec": {"taints": [{"key": "example.com/stable", "effect": "NoSchedule"}]}}})");
+  EXPECT_EQ(report("karpenter-consolidation"), "");
+}
+
 TEST_F(Evictions, ClusterAutoscalerShowsByItsStatusOrItsPod) {
   install("rebalancing: {mode: Enabled}");
   for (const days age : {days(1), days(0)}) {
