@@ -149,6 +149,12 @@ class Day:
         return {"cost": statistics.mean(costs.values()), "shifts": costs, **self.recorder.counts}
 
 
+def count_webhook_timeouts(cluster: Cluster) -> int:
+    """A busy machine can make the webhook miss the API server's timeout, which lets an eviction pass."""
+    lines = next(cluster.folder.rglob("kube-apiserver.log")).read_text().splitlines()
+    return sum("failing open" in line and "deadline exceeded" in line for line in lines)
+
+
 def keep_logs(cluster: Cluster, folder: pathlib.Path) -> None:
     for log in cluster.folder.rglob("*.log"):
         shutil.copy(log, folder)
@@ -165,6 +171,7 @@ def main() -> None:
         try:
             day = Day(cluster, set_ups.find(autoscaler, side), int(seed))
             result = day.play_peak(build) if autoscaler == "none" else day.play(build)
+            result["timeouts"] = count_webhook_timeouts(cluster)
             # A resumed benchmark trusts this file, so it must never be incomplete.
             (folder / "result.tmp").write_text(json.dumps(result))
             (folder / "result.tmp").rename(folder / "result.json")

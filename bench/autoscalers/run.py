@@ -92,6 +92,9 @@ def print_table(out: pathlib.Path) -> None:
         if results := [json.loads(file.read_text()) for file in files]:
             cells = (mean_and_range([result.get(key, 0) for result in results]) for key in COLUMNS)
             print(f"| {set_up.title} | {len(results)} |", " | ".join(cells), "|")
+    for file in sorted(out.glob("*/result.json")):
+        if timeouts := json.loads(file.read_text()).get("timeouts"):
+            print(f"warning: {timeouts} calls of the webhook timed out in {file.parent}. Was the machine busy?")
 
 
 def main() -> None:

@@ -117,8 +117,10 @@ std::string whyHoldEnds(const MoveRules& rules, const kubeapi::PodPtr& pod,
   return may_be_released || isLeaderReleasingPods(rules) ? "" : kNotReleased;
 }
 
+// A spread constraint would block the surge pod of a second hold, too.
 bool continuesHold(const EvictionAttempts& earlier, base::WallTime now) {
-  return earlier.holds == kMaxHolds || (earlier.holds > 0 && earlier.areOngoing(now));
+  return earlier.holds == kMaxHolds || earlier.failure == HoldFailure::kUnschedulable ||
+         (earlier.holds > 0 && earlier.areOngoing(now));
 }
 
 // Decides about a pod that its workload cannot spare.

@@ -172,6 +172,8 @@ TEST_F(HoldFailures, ASurgePodThatASpreadConstraintBlocksLeadsToAFreshPod) {
   web.grace = 5min;
   cordon();
   EXPECT_LE(heldFor(web), 3 * kTick);
+  run(2min);
+  EXPECT_EQ(ask(web), Verdict::kTimedOut) << "an evictor that rarely retries meets no second hold";
   cluster.drain("a");
   cluster.run(kTick + web.startup);
   EXPECT_TRUE(web.members.back()->ready);

@@ -43,8 +43,9 @@ bool canStartInTime(const DrainStory& story, const DrainStory::Workload& workloa
                           Kind::kSecondPodWaits, Kind::kZoneSpread}) {
     if (workload.kind == kind) return false;
   }
-  // allNamespaces does not select a system pod that a budget blocks.
-  if (workload.kind == Kind::kPolicyEngine && workload.budget == DrainStory::Budget::kBlocking)
+  // If a budget blocks them, system pods and the pods of a broken rollout are not released.
+  if ((workload.kind == Kind::kPolicyEngine || workload.kind == Kind::kBrokenRollout) &&
+      workload.budget == DrainStory::Budget::kBlocking)
     return false;
   // A second drain can evict the new pod, which then starts again. If that drain evicts one by one,
   // it may get there only when the pod is nearly ready.
@@ -115,10 +116,13 @@ std::set<Harm> harmsOf(const DrainStory& story) {
   return harms;
 }
 
+bool hasPodOnOpenNode(const DrainStory& story, const DrainStory::Workload& workload) {
+  return workload.nodes.find_first_of(story.second_drain ? "c" : "bc") != std::string::npos;
+}
+
 // Some of its pods are replaced at once, although they have no sibling on an open node.
 bool isNeitherHeldNorDelayed(const DrainStory& story, const DrainStory::Workload& workload) {
-  if (workload.nodes.find_first_of(story.second_drain ? "c" : "bc") != std::string::npos)
-    return false;
+  if (hasPodOnOpenNode(story, workload)) return false;
   return workload.nodes.size() > 1 || workload.kind == Kind::kRecreate ||
          workload.kind == Kind::kStatefulSet;
 }
@@ -160,6 +164,10 @@ std::string_view exceptionFor(const DrainStory& story, Harm harm) {
     return "capacity is scarce, and there is no leader";
   // The pod either stays in its backoff, or is removed and can lose its place to a later eviction.
   if (is_short && has_crashes) return "the second pod crashes, and capacity is scarce";
+  // The capacity goes to the last replica of another workload, whose surge pod can use it at once.
+  const auto needs_surge_pod = [&](const auto& each) { return !hasPodOnOpenNode(story, each); };
+  if (is_short && has_spread && std::ranges::count_if(story.workloads, needs_surge_pod) > 1)
+    return "a spread constraint blocks the second pod, and capacity is scarce";
   // The control moves fewer pods, because its drain never gets past the budget.
   if ((is_short || story.one_by_one) &&
       any([](const auto& each) { return each.budget == DrainStory::Budget::kBlocking; }) &&
