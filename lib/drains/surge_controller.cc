@@ -161,6 +161,10 @@ SurgeController::Queue SurgeController::releaseBlocking(const MoveRules& rules,
     PodState& state = stateOf(each.pod);
     const Symbol& node = each.pod->spec.node_name;
     if (!each.refusal && now_ < state.refused_until) each.refusal = state.refusal;
+    // A pod whose release got no answer still has its turn, and the drain may not wait long.
+    if (!each.refusal && signs_.isDraining(node) && releaser_.sent().contains(each.pod->meta.uid) &&
+        !releaser_.awaitsRelease(*each.pod))
+      releaser_.release(rules, each.pod, signs_);
     if (each.refusal || surging.contains(workloadKeyOf(*each.pod)) ||
         releaser_.refusalOf(*each.pod) != nullptr || !releaser_.mayWrite())
       continue;

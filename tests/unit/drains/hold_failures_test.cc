@@ -119,6 +119,16 @@ TEST_F(HoldFailures, NoSingleFailedWriteEndsAHold) {
   }
 }
 
+TEST_F(HoldFailures, AFailedReleaseOfABlockedPodIsRepeatedWithinSeconds) {
+  deploy("blocked");
+  cordon();
+  cluster.drain("a");
+  cluster.failed_patch = cluster.patches + 1;
+  cluster.run(8s, 1s);
+  EXPECT_GE(cluster.patches, cluster.failed_patch);
+  EXPECT_EQ(released(), 1);
+}
+
 TEST_F(HoldFailures, AHoldOutlastsAnAdmissionWebhookThatIsDown) {
   withoutBudget("released");
   cordon();
