@@ -119,12 +119,14 @@ void noteUnheldReplicas(const InstalledProgram& program, const snapshot::Snapsho
   const std::string names =
       drains::listUnheldReplicas(rebalancing::MoveRules(snapshot, config, history));
   if (names.empty()) return;
-  out.push_back({Severity::kNote, "unheld-replicas",
-                 "a drain takes these single replicas down, because the eviction webhook cannot "
-                 "hold them: " +
-                     names,
-                 "docs/reference/causes.md explains each cause. An autoscaler also evicts them, "
-                 "unless you have protected them as docs/guides/savings.md describes"});
+  out.push_back(
+      {Severity::kNote, "unheld-replicas",
+       "a drain takes these single replicas down, because the eviction webhook cannot "
+       "hold them: " +
+           names,
+       "docs/reference/causes.md explains each cause. An autoscaler also evicts them, and "
+       "Karpenter may do so more often with the webhook. docs/guides/savings.md shows how "
+       "to protect them"});
 }
 
 }  // namespace
