@@ -211,9 +211,10 @@ class SharedNodes(unittest.TestCase):
             # The test binds the other pod itself, so that Stowage is sure to have chosen the node before.
             (node,) = scenario.add_nodes(1)
             scenario.add_pod("theirs", "batch-scheduler", cpu="3")
-            for name in ("ours", "next"):
+            # Pods that reach the queue together are ordered by name, so the names follow the order of creation.
+            for name in ("ours", "second"):
                 scenario.add_pod(name, STOWAGE, cpu="3")
-            scenario.await_unschedulable(1, "next")
+            scenario.await_unschedulable(1, "second")
             scenario.api.must(
                 "POST",
                 scenario.path("Pod", "theirs/binding"),
