@@ -98,6 +98,7 @@ chart: check-dev-deps check-go ## lint and render the Helm chart, and install it
 	$(NINJA) -C $(BUILD) stowage-scheduler stowage-operator kubectl-stowage
 	tests/chart/render_test.py
 	tests/chart/values_test.py
+	tests/chart/config_schema_test.py $(BUILD)
 	tests/chart/checkers_test.py
 	tests/chart/definition_test.py
 	tests/chart/dry_run_test.py

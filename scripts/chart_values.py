@@ -30,14 +30,11 @@ OPTIONAL_NAME = "^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$"
 NAMESPACE = "^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$"
 PORT = {"type": "integer", "minimum": 1, "maximum": 65535}
 LEVEL = {"type": "integer", "minimum": 0, "maximum": 10}
-# The scheduler checks its configuration itself, and keeps the former one if it refuses a change. So Helm checks the
-# bound on missing pods too: a mistyped lower bound must not pass for one that holds. It is in allOf, since
-# "properties" would make the tests and the lint of pages take the list for complete.
-CONFIG = {**FREE, "allOf": [{"properties": {"rebalancing": {"properties": {"maxUnavailable": {
-    "description": "How many pods of the whole cluster may be unavailable because of moves",
-    "type": ["integer", "null"], "minimum": 1, "maximum": 200, "default": 5}}}, "startFirst": {"properties": {"holdTimeout": {
-    "description": "How long the eviction webhook holds an eviction at most. By default 90s, or 10m while Karpenter removes a node voluntarily",
-    "type": ["string", "null"], "pattern": r"^([0-9]*\.?[0-9]+(ms|[smh]))+$"}}}}}]}
+# tests/unit/config/chart_schema_test.cc generates this file from the scheduler's reader.
+CONFIG_SCHEMA = ROOT / "lib/config/config.schema.json"
+# The values below scheduler count only if the chart writes the scheduler's configuration.
+CHECK_CONFIG = {"if": {"properties": {"enabled": {"const": True}, "existingConfigMap": {"maxLength": 0}}},
+                "then": {"properties": {"config": {"$ref": "#/definitions/schedulerConfig"}, "nodePrices": {"$ref": "#/definitions/nodePrices"}}}}
 
 
 def one_of(*values):
@@ -48,7 +45,7 @@ def program(name, port, what):
     """What both programs have."""
     return [
         (f"{name}.enabled", True, f"Whether to install {what}"),
-        (f"{name}.replicaCount", 2, "Number of replicas; one leads, the others stand by", {"minimum": 0, "maximum": 9}),
+        (f"{name}.replicaCount", 2, "Number of replicas; one leads, the others stand by. Set 1 if only one node can run them", {"minimum": 0, "maximum": 9}),
         (f"{name}.port", port, "HTTPS port of health checks and metrics", PORT),
         (f"{name}.tlsSecret", "", "Secret of type kubernetes.io/tls with the serving certificate; empty: a self-signed certificate in memory"),
         (f"{name}.tlsMinVersion", "VersionTLS12", "Minimum TLS version", one_of("VersionTLS12", "VersionTLS13")),
@@ -66,7 +63,7 @@ def program(name, port, what):
         (f"{name}.podDisruptionBudget.maxUnavailable", 1, "How many replicas may be unavailable", {"type": ["integer", "string"]}),
         (f"{name}.podDisruptionBudget.minAvailable", "", "How many replicas must stay available; replaces maxUnavailable", {"type": ["integer", "string"]}),
         (f"{name}.podDisruptionBudget.unhealthyPodEvictionPolicy", "AlwaysAllow", "Whether pods that are not ready may be evicted", one_of("AlwaysAllow", "IfHealthyBudget")),
-        (f"{name}.strategy", {"rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}}, "Update strategy of the Deployment", FREE),
+        (f"{name}.strategy", {"rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}}, "Update strategy of the Deployment. With hostNetwork, a maxUnavailable of 0 becomes 1, without a surge", FREE),
         (f"{name}.revisionHistoryLimit", 3, "How many old ReplicaSets to keep", {"minimum": 0}),
         (f"{name}.podAnnotations", {}, "Annotations of pods", TEXTS),
         (f"{name}.podLabels", {}, "Labels of pods", TEXTS),
@@ -130,7 +127,7 @@ VALUES = [
     ("scheduler.routing.excludedNamespaces", [], "Namespaces that are not routed even with the label, in addition to kube-system and Stowage's own",
      {"items": {"type": "string", "minLength": 1, "maxLength": 63, "pattern": NAMESPACE}}),
     ("scheduler.evictionWebhook.enabled", False, "Whether to hold the eviction of a Deployment's last ready pod during a drain until a new pod is ready, in the namespaces that allNamespaces or the label stowage.dev/rebalance=true selects; needs config.startFirst.enabled (docs/guides/start-first.md)"),
-    ("scheduler.evictionWebhook.port", 10250, "HTTPS port of the webhook. The API server of a private GKE cluster can reach 10250 without a firewall rule. With hostNetwork or on Fargate choose another port, because the kubelet uses this one", PORT),
+    ("scheduler.evictionWebhook.port", 10250, "HTTPS port of the webhook. The API server of a private GKE cluster can reach 10250 without a firewall rule. With hostNetwork or on Fargate choose another port, such as 9443, because the kubelet uses this one", PORT),
     ("scheduler.evictionWebhook.certManager", False, "Whether cert-manager issues the webhook's certificate. Without this value or tlsSecret, the chart generates a certificate for ten years, which Argo CD cannot keep (docs/guides/gitops.md)"),
     ("scheduler.evictionWebhook.tlsSecret", "", "Your own Secret of type kubernetes.io/tls with a certificate for the webhook's Service, such as stowage-scheduler-webhook.stowage-system.svc; needs caBundle", {"pattern": OPTIONAL_NAME}),
     ("scheduler.evictionWebhook.caBundle", "", "CA certificates with which the API server verifies the certificate of tlsSecret, as PEM text"),
@@ -138,7 +135,7 @@ VALUES = [
     ("scheduler.podGroups.installCRDs.volcano", False, "Whether to install a minimal CRD of Volcano's PodGroup, for a cluster without Volcano; Helm never deletes it. Argo CD would replace Volcano's own CRD with it"),
     ("scheduler.podGroups.installCRDs.schedulerPlugins", False, "Whether to install a minimal CRD of scheduler-plugins' PodGroup, for a cluster without scheduler-plugins; Helm never deletes it. Argo CD would replace that project's own CRD with it"),
     ("scheduler.resourceClaims.enabled", False, "Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; docs/guides/devices.md describes the limits when kube-scheduler also allocates devices"),
-    ("scheduler.config", {}, "Fields of the KubeSchedulerConfiguration (docs/reference/configuration.md). They override those of the chart, except for the name and namespace of the Lease and rebalancing.routing, for which Helm prints a warning; profiles replace the profile of schedulerName. rebalancing.maxUnavailable (1 to 200, default 5) limits the pods that may be unavailable because of moves", CONFIG),
+    ("scheduler.config", {}, "Fields of the KubeSchedulerConfiguration (docs/reference/configuration.md). They override those of the chart, except for the name and namespace of the Lease and rebalancing.routing, for which Helm prints a warning; profiles replace the profile of schedulerName. rebalancing.maxUnavailable (1 to 200, default 5) limits the pods that may be unavailable because of moves", FREE),
     ("scheduler.nodePrices", [], "Prices of nodes for all profiles and the rebalancer, as kubectl stowage simulate --price-values prints them (docs/reference/prices.md)", OBJECTS),
     ("scheduler.existingConfigMap", "", "Your own ConfigMap with the key scheduler.yaml, instead of config; it must name the lease in leaderElection.resourceName"),
     ("scheduler.emulatedVersion", "", "Version of kube-scheduler to emulate, such as \"1.36\"; empty: that of the API server, also after upgrades", {"pattern": r"^(1\.[0-9]+)?$"}),
@@ -202,7 +199,9 @@ def schema():
     # Helm hands these to every chart that is used as a dependency.
     root["properties"]["global"] = {"description": "Values of a parent chart; not used", "type": "object", "default": {}}
     root["properties"]["enabled"] = {"description": "For the condition of a parent chart; not used", "type": "boolean", "default": True}
-    return json.dumps(root, indent=2) + "\n"
+    root["properties"]["scheduler"] |= CHECK_CONFIG
+    definitions = CONFIG_SCHEMA.read_text().strip().replace("\n", "\n  ")
+    return json.dumps(root | {"definitions": None}, indent=2).replace('"definitions": null', f'"definitions": {definitions}') + "\n"
 
 
 def values():

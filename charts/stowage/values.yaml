@@ -49,7 +49,7 @@ crds:
 scheduler:
   # enabled: Whether to install the scheduler.
   enabled: true
-  # replicaCount: Number of replicas; one leads, the others stand by.
+  # replicaCount: Number of replicas; one leads, the others stand by. Set 1 if only one node can run them.
   replicaCount: 2
   # port: HTTPS port of health checks and metrics.
   port: 10259
@@ -88,7 +88,7 @@ scheduler:
     minAvailable: ""
     # unhealthyPodEvictionPolicy: Whether pods that are not ready may be evicted.
     unhealthyPodEvictionPolicy: "AlwaysAllow"
-  # strategy: Update strategy of the Deployment.
+  # strategy: Update strategy of the Deployment. With hostNetwork, a maxUnavailable of 0 becomes 1, without a surge.
   strategy: {"rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}}
   # revisionHistoryLimit: How many old ReplicaSets to keep.
   revisionHistoryLimit: 3
@@ -130,7 +130,7 @@ scheduler:
   evictionWebhook:
     # enabled: Whether to hold the eviction of a Deployment's last ready pod during a drain until a new pod is ready, in the namespaces that allNamespaces or the label stowage.dev/rebalance=true selects; needs config.startFirst.enabled (docs/guides/start-first.md).
     enabled: false
-    # port: HTTPS port of the webhook. The API server of a private GKE cluster can reach 10250 without a firewall rule. With hostNetwork or on Fargate choose another port, because the kubelet uses this one.
+    # port: HTTPS port of the webhook. The API server of a private GKE cluster can reach 10250 without a firewall rule. With hostNetwork or on Fargate choose another port, such as 9443, because the kubelet uses this one.
     port: 10250
     # certManager: Whether cert-manager issues the webhook's certificate. Without this value or tlsSecret, the chart generates a certificate for ten years, which Argo CD cannot keep (docs/guides/gitops.md).
     certManager: false
@@ -182,7 +182,7 @@ scheduler:
 operator:
   # enabled: Whether to install the operator.
   enabled: true
-  # replicaCount: Number of replicas; one leads, the others stand by.
+  # replicaCount: Number of replicas; one leads, the others stand by. Set 1 if only one node can run them.
   replicaCount: 2
   # port: HTTPS port of health checks and metrics.
   port: 8443
@@ -221,7 +221,7 @@ operator:
     minAvailable: ""
     # unhealthyPodEvictionPolicy: Whether pods that are not ready may be evicted.
     unhealthyPodEvictionPolicy: "AlwaysAllow"
-  # strategy: Update strategy of the Deployment.
+  # strategy: Update strategy of the Deployment. With hostNetwork, a maxUnavailable of 0 becomes 1, without a surge.
   strategy: {"rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}}
   # revisionHistoryLimit: How many old ReplicaSets to keep.
   revisionHistoryLimit: 3

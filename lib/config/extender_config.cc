@@ -102,6 +102,7 @@ ExtenderConfig readExtender(const YamlNode& node, const std::string& path, Probl
   ExtenderConfig extender;
   ObjectReader reader(node, path, problems);
   reader.text("urlPrefix", extender.url_prefix);
+  reader.describePattern("urlPrefix", "https?://.+");
   reader.text("filterVerb", extender.filter_verb);
   reader.text("preemptVerb", extender.preempt_verb);
   reader.text("prioritizeVerb", extender.prioritize_verb);

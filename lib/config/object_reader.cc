@@ -1,6 +1,7 @@
 #include "config/object_reader.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -8,6 +9,7 @@
 #include <set>
 
 #include "base/near_name.h"
+#include "config/field_description.h"
 #include "config/go_duration.h"
 #include "config/yaml_number.h"
 
@@ -28,6 +30,24 @@ std::optional<bool> parseBoolean(std::string_view text) {
 std::optional<YamlNumber> numberOf(const YamlNode& node) {
   if (node.kind != YamlNode::Kind::kScalar || !node.plain) return std::nullopt;
   return parseYamlNumber(node.text);
+}
+
+using FieldType = FieldDescription::Type;
+
+// Returns null unless `object` is being described.
+FieldDescription* describeField(const YamlNode& object, std::string_view name, FieldType type) {
+  if (object.description == nullptr) return nullptr;
+  FieldDescription& field = object.description->field(name);
+  if (type != FieldType::kAny) field.type = type;
+  return &field;
+}
+
+// Returns, for example, "A, B or C".
+std::string alternativesText(std::vector<std::string> choices) {
+  std::erase(choices, "");
+  const std::string last = choices.back();
+  choices.pop_back();
+  return choices.empty() ? last : fmt::format("{} or {}", fmt::join(choices, ", "), last);
 }
 
 }  // namespace
@@ -86,9 +106,36 @@ const YamlNode* ObjectReader::take(std::string_view name) {
   return member->value.get();
 }
 
-const YamlNode* ObjectReader::any(std::string_view name) { return take(name); }
+const YamlNode* ObjectReader::any(std::string_view name) {
+  describeField(node_, name, FieldType::kAny);
+  return take(name);
+}
+
+std::vector<std::string> ObjectReader::keys() const {
+  if (description() != nullptr) return {std::string(FieldDescription::kAnyKey)};
+  std::vector<std::string> names(node_.members.size());
+  std::ranges::transform(node_.members, names.begin(), &YamlMember::key);
+  return names;
+}
+
+void ObjectReader::describeChoices(std::string_view name, std::vector<std::string> choices) const {
+  if (FieldDescription* field = describeField(node_, name, FieldType::kAny))
+    field->choices = std::move(choices);
+}
+
+void ObjectReader::describePattern(std::string_view name, std::string pattern,
+                                   LetterCase letter_case) const {
+  if (FieldDescription* field = describeField(node_, name, FieldType::kAny)) {
+    field->pattern = std::move(pattern);
+    field->pattern_ignores_case = letter_case == LetterCase::kAny;
+  }
+}
 
 void ObjectReader::problem(std::string_view name, std::string_view what, std::string_view advice) {
+  // A blank object seems to have all its objects, but none of its other fields. So only a problem
+  // with one of the latter shows that a field is required.
+  if (FieldDescription* field = describeField(node_, name, FieldType::kAny))
+    field->is_required = field->type != FieldType::kObject && field->type != FieldType::kObjects;
   const YamlMember* member = find(name);
   problems_.add(member != nullptr ? member->value->place : node_.place,
                 name.empty() ? path_ : pathOf(name), what, advice);
@@ -102,6 +149,7 @@ void ObjectReader::wrongType(std::string_view name, const YamlNode& value,
 }
 
 bool ObjectReader::boolean(std::string_view name, bool& target) {
+  describeField(node_, name, FieldType::kBoolean);
   const YamlNode* value = take(name);
   if (value == nullptr) return false;
   const auto parsed = value->kind == YamlNode::Kind::kScalar && value->plain
@@ -117,6 +165,8 @@ bool ObjectReader::boolean(std::string_view name, bool& target) {
 
 bool ObjectReader::integer(std::string_view name, std::int64_t& target, std::int64_t low,
                            std::int64_t high) {
+  if (FieldDescription* field = describeField(node_, name, FieldType::kInteger))
+    field->range = {static_cast<double>(low), static_cast<double>(high)};
   const YamlNode* value = take(name);
   if (value == nullptr) return false;
   const auto number = numberOf(*value);
@@ -141,6 +191,7 @@ bool ObjectReader::integer(std::string_view name, int& target, int low, int high
 }
 
 bool ObjectReader::number(std::string_view name, double& target) {
+  describeField(node_, name, FieldType::kNumber);
   const YamlNode* value = take(name);
   if (value == nullptr) return false;
   const auto number = numberOf(*value);
@@ -152,7 +203,34 @@ bool ObjectReader::number(std::string_view name, double& target) {
   return true;
 }
 
+bool ObjectReader::number(std::string_view name, double& target, double low, double high) {
+  if (FieldDescription* field = describeField(node_, name, FieldType::kNumber))
+    field->range = {low, high};
+  double value = 0;
+  if (!number(name, value)) return false;
+  if (value >= low && value <= high) {
+    target = value;
+    return true;
+  }
+  problem(name, fmt::format("is {}", value), fmt::format("give {} to {}", low, high));
+  return false;
+}
+
+bool ObjectReader::choice(std::string_view name, std::string& target,
+                          const std::vector<std::string>& choices) {
+  describeChoices(name, choices);
+  std::string value;
+  if (!text(name, value)) return false;
+  if (std::ranges::count(choices, value) == 0) {
+    problem(name, "is " + config::quoted(value), "give " + alternativesText(choices));
+    return false;
+  }
+  target = std::move(value);
+  return true;
+}
+
 bool ObjectReader::text(std::string_view name, std::string& target) {
+  describeField(node_, name, FieldType::kText);
   const YamlNode* value = take(name);
   if (value == nullptr) return false;
   if (!isText(*value)) {
@@ -164,6 +242,7 @@ bool ObjectReader::text(std::string_view name, std::string& target) {
 }
 
 bool ObjectReader::duration(std::string_view name, base::Duration& target) {
+  describeField(node_, name, FieldType::kDuration);
   const YamlNode* value = take(name);
   if (value == nullptr) return false;
   const auto parsed = isText(*value) || value->text == "0" ? parseGoDuration(value->text)
@@ -177,6 +256,7 @@ bool ObjectReader::duration(std::string_view name, base::Duration& target) {
 }
 
 bool ObjectReader::texts(std::string_view name, std::vector<std::string>& target) {
+  describeField(node_, name, FieldType::kTexts);
   const YamlNode* value = take(name);
   if (value == nullptr) return false;
   if (value->kind != YamlNode::Kind::kSequence) {
@@ -195,6 +275,8 @@ bool ObjectReader::texts(std::string_view name, std::vector<std::string>& target
 }
 
 const YamlNode* ObjectReader::object(std::string_view name) {
+  if (const FieldDescription* field = describeField(node_, name, FieldType::kObject))
+    return &field->blank;
   const YamlNode* value = take(name);
   if (value == nullptr) return nullptr;
   if (value->kind != YamlNode::Kind::kMap) {
@@ -207,6 +289,10 @@ const YamlNode* ObjectReader::object(std::string_view name) {
 bool ObjectReader::objects(
     std::string_view name,
     const std::function<void(const YamlNode&, const std::string& path)>& each) {
+  if (const FieldDescription* field = describeField(node_, name, FieldType::kObjects)) {
+    each(field->blank, pathOf(name));
+    return true;
+  }
   const YamlNode* value = take(name);
   if (value == nullptr) return false;
   if (value->kind != YamlNode::Kind::kSequence) {

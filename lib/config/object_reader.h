@@ -30,7 +30,10 @@ class ObjectReader {
   bool integer(std::string_view name, int& target, int low = std::numeric_limits<int>::min(),
                int high = std::numeric_limits<int>::max());
   bool number(std::string_view name, double& target);
+  bool number(std::string_view name, double& target, double low, double high);
   bool text(std::string_view name, std::string& target);
+  // Reads a text that must be one of `choices`. Messages do not offer an empty choice.
+  bool choice(std::string_view name, std::string& target, const std::vector<std::string>& choices);
   bool duration(std::string_view name, base::Duration& target);
   bool texts(std::string_view name, std::vector<std::string>& target);
   // The value as a map or nullptr; the caller reads it with another ObjectReader.
@@ -40,6 +43,18 @@ class ObjectReader {
                const std::function<void(const YamlNode&, const std::string& path)>& each);
   // The raw value or nullptr; marks the field as known.
   const YamlNode* any(std::string_view name);
+
+  // Lists the fields of an object whose keys the user chooses.
+  [[nodiscard]] std::vector<std::string> keys() const;
+
+  // A caller that checks a text itself uses these two to tell the chart's schema what it accepts
+  // (field_description.h). They check nothing.
+  void describeChoices(std::string_view name, std::vector<std::string> choices) const;
+  enum class LetterCase : bool { kExact, kAny };
+  void describePattern(std::string_view name, std::string pattern,
+                       LetterCase letter_case = LetterCase::kExact) const;
+  // It is null unless this reader is only recording the fields that it is asked for.
+  [[nodiscard]] FieldDescription* description() const { return node_.description; }
 
   // Reports every field that was not asked for. Call it last.
   void finish();

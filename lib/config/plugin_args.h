@@ -55,6 +55,10 @@ class PluginArgs {
 inline constexpr std::string_view kUpstreamArgsVersion = "kubescheduler.config.k8s.io/v1";
 inline constexpr std::string_view kStowageArgsVersion = "config.stowage.dev/v1alpha1";
 
+// Returns whether the arguments of one of kube-scheduler's plugins have kStowageArgsVersion, which
+// allows Stowage's own field `name`. It is a problem if the field is given without that version.
+bool mayReadOwnArgument(ObjectReader& reader, std::string_view name);
+
 // The apiVersion that arguments may have. kBoth: upstream's, or Stowage's with more fields.
 enum class ArgsVersion : std::uint8_t { kUpstream, kStowage, kBoth };
 

@@ -7,11 +7,26 @@
 #include <limits>
 #include <set>
 
+#include "config/field_description.h"
 #include "config/object_reader.h"
 
 namespace stowage::config {
 
 namespace {
+
+// `point` is null for multiPoint, at which every plugin can be enabled.
+bool canBeEnabledAt(const PluginInfo& plugin, const ExtensionPoint* point) {
+  return point == nullptr || plugin.points.contains(*point) || plugin.other_points.contains(*point);
+}
+
+std::vector<std::string> pluginNamesAt(const PluginCatalogue& catalogue,
+                                       const ExtensionPoint* point) {
+  std::vector<std::string> names;
+  for (const PluginInfo& plugin : catalogue) {
+    if (canBeEnabledAt(plugin, point)) names.emplace_back(plugin.name);
+  }
+  return names;
+}
 
 // Reads the `plugins` of one profile.
 class PluginSetsReader {
@@ -53,6 +68,9 @@ class PluginSetsReader {
       entry.place = node.place;
       entry.path = path;
       item.text("name", entry.name);
+      std::vector<std::string> names = pluginNamesAt(catalogue_, enabled ? point : nullptr);
+      if (!enabled) names.emplace_back("*");
+      item.describeChoices("name", std::move(names));
       item.integer("weight", entry.weight, std::int64_t{0}, kMaxInt32);
       item.finish();
       const PluginInfo* plugin = catalogue_.find(entry.name);
@@ -61,8 +79,7 @@ class PluginSetsReader {
       } else if (plugin == nullptr && (enabled || entry.name != "*")) {
         item.problem("name", fmt::format("there is no plugin {}", config::quoted(entry.name)),
                      "docs/reference/configuration.md lists the names");
-      } else if (enabled && point != nullptr && !plugin->points.contains(*point) &&
-                 !plugin->other_points.contains(*point)) {
+      } else if (enabled && !canBeEnabledAt(*plugin, point)) {
         item.problem("name", fmt::format("{} does not extend {}", entry.name, fieldName(*point)),
                      "remove it here");
       } else {
@@ -88,13 +105,11 @@ void checkType(ObjectReader& reader, const PluginInfo& plugin) {
     reader.problem("apiVersion", fmt::format("is {}", config::quoted(text)),
                    fmt::format("give {}", wanted));
   }
+  std::vector<std::string> versions = {std::string(wanted)};
+  if (allowed == ArgsVersion::kBoth) versions.emplace_back(kStowageArgsVersion);
+  reader.describeChoices("apiVersion", std::move(versions));
   const std::string kind = fmt::format("{}Args", plugin.name);
-  text = kind;
-  reader.text("kind", text);
-  if (text != kind) {
-    reader.problem("kind", fmt::format("is {}", config::quoted(text)),
-                   fmt::format("give {}", kind));
-  }
+  reader.choice("kind", text, {kind});
 }
 
 void readArgs(const PluginInfo& plugin, const YamlNode& node, const std::string& path,
@@ -108,6 +123,16 @@ void readArgs(const PluginInfo& plugin, const YamlNode& node, const std::string&
   }
   plugin.args.read(reader, args);
   reader.finish();
+}
+
+void describeArgs(const PluginCatalogue& catalogue, Problems& problems, FieldDescription& entry) {
+  for (const PluginInfo& plugin : catalogue) {
+    if (plugin.args.read == nullptr) continue;
+    FieldDescription& description = entry.args_of_plugins.emplace_back(plugin.name);
+    description.type = FieldDescription::Type::kObject;
+    PluginArgs ignored;
+    readArgs(plugin, description.blank, {}, problems, ignored);
+  }
 }
 
 // An entry of pluginConfig.
@@ -125,6 +150,8 @@ std::vector<GivenArgs> readPluginConfig(ObjectReader& profile, const PluginCatal
     ObjectReader item(node, path, problems);
     std::string name;
     item.text("name", name);
+    item.describeChoices("name", pluginNamesAt(catalogue, nullptr));
+    if (FieldDescription* entry = item.description()) describeArgs(catalogue, problems, *entry);
     const YamlNode* values = item.object("args");
     item.finish();
     const PluginInfo* plugin = catalogue.find(name);
@@ -265,6 +292,7 @@ Profile readProfile(const YamlNode& node, const std::string& path, const PluginC
   Profile profile;
   ObjectReader reader(node, path, problems);
   reader.text("schedulerName", profile.scheduler_name);
+  reader.describePattern("schedulerName", "([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?");
   if (reader.integer("percentageOfNodesToScore", profile.percentage_of_nodes_to_score,
                      std::int64_t{0}, std::int64_t{100}) &&
       profile.percentage_of_nodes_to_score > 0) {

@@ -28,13 +28,9 @@ void readPeriod(ObjectReader& reader, std::string_view field, base::Duration& pe
 // The mode must be spelled exactly, because the chart grants a permission based on this text.
 void readRebalancingMode(ObjectReader& reader, RebalancingMode& mode) {
   std::string name;
-  if (!reader.text("mode", name)) return;
+  if (!reader.choice("mode", name, {kRebalancingModes.begin(), kRebalancingModes.end()})) return;
   const auto* found = std::find(kRebalancingModes.begin(), kRebalancingModes.end(), name);
-  if (found == kRebalancingModes.end()) {
-    reader.problem("mode", "is " + config::quoted(name), "give Disabled, DryRun or Enabled");
-  } else {
-    mode = static_cast<RebalancingMode>(found - kRebalancingModes.begin());
-  }
+  mode = static_cast<RebalancingMode>(found - kRebalancingModes.begin());
 }
 
 void readNodeSelector(ObjectReader& reader, std::string_view field, std::string& selector) {
@@ -56,6 +52,7 @@ void readNodeSelector(ObjectReader& reader, std::string_view field, std::string&
 void readRelaxed(ObjectReader& reader, Relaxed& relax) {
   std::vector<std::string> names;
   reader.texts("relax", names);
+  reader.describePattern("relax", "zones?|headrooms?|preferences?", ObjectReader::LetterCase::kAny);
   for (const std::string& name : names) {
     if (!relax.add(name))
       reader.problem("relax", "has " + config::quoted(name), "give Zones, Headroom or Preferences");

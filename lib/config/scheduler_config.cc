@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "config/config_validation.h"
+#include "config/field_description.h"
 #include "config/object_reader.h"
 #include "config/profile_reader.h"
 
@@ -17,6 +18,8 @@ constexpr std::string_view kApiVersion = "kubescheduler.config.k8s.io/v1";
 constexpr std::string_view kKind = "KubeSchedulerConfiguration";
 
 void readType(ObjectReader& reader) {
+  reader.describeChoices("apiVersion", {std::string(kApiVersion)});
+  reader.describeChoices("kind", {std::string(kKind)});
   std::string text;
   reader.text("apiVersion", text);
   if (text != kApiVersion) {
@@ -72,6 +75,7 @@ void readLeaderElection(ObjectReader& root, Problems& problems, const ConfigOver
     reader.duration("renewDeadline", election.renew_deadline);
     reader.duration("retryPeriod", election.retry_period);
     reader.text("resourceLock", election.resource_lock);
+    reader.describeChoices("resourceLock", {"leases"});
     reader.text("resourceName", election.resource_name);
     reader.text("resourceNamespace", election.resource_namespace);
     reader.finish();
@@ -181,6 +185,12 @@ base::Result<SchedulerConfig> loadSchedulerConfig(std::string_view text,
   SchedulerConfig config = readConfig(*root, catalogue, overrides, problems);
   if (!problems.empty()) return base::fail(problems.status());
   return config;
+}
+
+void describeSchedulerConfig(const PluginCatalogue& catalogue, FieldDescription& root) {
+  Problems ignored("");
+  root.type = FieldDescription::Type::kObject;
+  readConfig(root.blank, catalogue, {}, ignored);
 }
 
 base::Result<SchedulerConfig> defaultSchedulerConfig(const PluginCatalogue& catalogue,

@@ -20,6 +20,11 @@ constexpr std::array<std::string_view, 7> kDays = {"Monday", "Tuesday",  "Wednes
                                                    "Friday", "Saturday", "Sunday"};
 
 void readDays(ObjectReader& reader, std::bitset<7>& days) {
+  reader.describePattern("days",
+                         "mo(n(d(ay?)?)?)?|tu(e(s(d(ay?)?)?)?)?|we(d(n(e(s(d(ay?)?)?)?)?)?)?|"
+                         "th(u(r(s(d(ay?)?)?)?)?)?|fr(i(d(ay?)?)?)?|sa(t(u(r(d(ay?)?)?)?)?)?|"
+                         "su(n(d(ay?)?)?)?",
+                         ObjectReader::LetterCase::kAny);
   std::vector<std::string> names;
   if (!reader.texts("days", names) || names.empty()) return;
   days.reset();
@@ -36,6 +41,7 @@ void readDays(ObjectReader& reader, std::bitset<7>& days) {
 }
 
 void readTimeOfDay(ObjectReader& reader, std::string_view field, std::chrono::minutes& time) {
+  reader.describePattern(field, "0*(1?[0-9]|2[0-3]):0*[1-5]?[0-9]|0*24:0+");
   std::string text;
   if (!reader.text(field, text)) return;
   const std::size_t colon = text.find(':');

@@ -13,6 +13,7 @@
 
 namespace stowage::config {
 
+struct FieldDescription;
 struct YamlNode;
 using YamlNodePtr = std::shared_ptr<const YamlNode>;
 
@@ -31,6 +32,8 @@ struct YamlNode {
   std::vector<YamlMember> members;
   std::vector<YamlNodePtr> items;
   std::size_t expanded = 1;  // nodes below and including this one, aliases counted every time
+  // Only the blank objects of field_description.h have this.
+  FieldDescription* description = nullptr;
 };
 
 struct YamlLimits {

@@ -19,6 +19,8 @@ POD_MONITOR = {"metrics": {"podMonitor": {"enabled": True, "renderMode": "always
 SPECIAL = {
     "image.digest": "sha256:" + 64 * "a",
     "scheduler.rbac.defaultSpreading": "on",
+    "scheduler.config": {"parallelism": 3},
+    "scheduler.nodePrices": [{"instanceType": "m5.large", "price": 1}],
     "scheduler.emulatedVersion": "1.36",
     "scheduler.featureGates": {"AllAlpha": True},
     "metrics.prometheusRule.alerts": {"StowageNoLeader": {"for": "2m"}},

@@ -1,1 +1,1 @@
-stowage_test(stowage_config_test DEPS stowage_config stowage_scheduling)
+stowage_test(stowage_config_test DEPS stowage_config stowage_scheduling nlohmann_json::nlohmann_json)

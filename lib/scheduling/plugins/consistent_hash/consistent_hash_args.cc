@@ -19,13 +19,8 @@ constexpr double kMaxEpsilon = 100;
 
 void ConsistentHashArgs::read(config::ObjectReader& reader) {
   std::string name(kKeys[static_cast<std::size_t>(key)]);
-  reader.text("key", name);
-  const auto found = std::find(kKeys.begin(), kKeys.end(), name);
-  if (found == kKeys.end()) {
-    reader.problem("key", fmt::format("is {}", config::quoted(name)), "give Owner, Label or Image");
-  } else {
-    key = static_cast<Key>(found - kKeys.begin());
-  }
+  if (reader.choice("key", name, {kKeys.begin(), kKeys.end()}))
+    key = static_cast<Key>(std::find(kKeys.begin(), kKeys.end(), name) - kKeys.begin());
   reader.text("label", label);
   if (key == Key::kLabel && label.empty()) {
     reader.problem("label", "is missing", "name the label whose value is the key");
@@ -33,14 +28,7 @@ void ConsistentHashArgs::read(config::ObjectReader& reader) {
     reader.problem("label", fmt::format("has no effect with key {}", name),
                    "remove it, or set key: Label");
   }
-  double value = epsilon;
-  if (reader.number("epsilon", value)) {
-    if (value >= 0 && value <= kMaxEpsilon) {
-      epsilon = value;
-    } else {
-      reader.problem("epsilon", fmt::format("is {}", value), "give 0 to 100");
-    }
-  }
+  reader.number("epsilon", epsilon, 0, kMaxEpsilon);
   if (reader.text("resource", resource) && resource.empty()) {
     reader.problem("resource", "is empty", "name a resource of nodes, such as cpu");
   }

@@ -16,13 +16,8 @@ PluginDefinition defineDefaultPreemption() {
 }
 
 void DefaultPreemptionArgs::read(config::ObjectReader& reader) {
-  const config::YamlNode* version = reader.any("apiVersion");
-  if (version != nullptr && version->text == config::kStowageArgsVersion) {
+  if (config::mayReadOwnArgument(reader, "spareOtherSchedulers"))
     reader.boolean("spareOtherSchedulers", spare_other_schedulers);
-  } else if (reader.any("spareOtherSchedulers") != nullptr) {
-    reader.problem("spareOtherSchedulers", "is Stowage's own setting",
-                   fmt::format("give apiVersion: {} in these args", config::kStowageArgsVersion));
-  }
   reader.integer("minCandidateNodesPercentage", min_candidate_nodes_percentage, std::int64_t{0},
                  std::int64_t{100});
   reader.integer("minCandidateNodesAbsolute", min_candidate_nodes_absolute, std::int64_t{0},

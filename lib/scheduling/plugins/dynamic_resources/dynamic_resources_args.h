@@ -27,14 +27,8 @@ struct DynamicResourcesArgs {
     if (binding_timeout < std::chrono::seconds(1)) {
       reader.problem("bindingTimeout", "is shorter than a second", "give 1s or more");
     }
-    const config::YamlNode* version = reader.any("apiVersion");
-    if (version != nullptr && version->text == config::kStowageArgsVersion) {
+    if (config::mayReadOwnArgument(reader, "yieldPeriod"))
       reader.duration("yieldPeriod", yield_period);
-    } else if (reader.any("yieldPeriod") != nullptr) {
-      reader.problem(
-          "yieldPeriod", "is Stowage's own setting",
-          "give apiVersion: " + std::string(config::kStowageArgsVersion) + " in these args");
-    }
     if (yield_period.count() < 0 || yield_period > std::chrono::minutes(1))
       reader.problem("yieldPeriod", "is out of range", "give 0s (no wait) to 1m");
   }

@@ -58,6 +58,8 @@ SelectorRequirement readRequirement(const YamlNode& node, const std::string& at,
   const bool lists =
       requirement.op == SelectorOperator::kIn || requirement.op == SelectorOperator::kNotIn;
   if (is_field) {
+    item.describeChoices("key", {"metadata.name"});
+    item.describeChoices("operator", {"In", "NotIn"});
     if (key != "metadata.name") {
       item.problem("key", fmt::format("is {}", config::quoted(key)), "give metadata.name");
     }
@@ -66,6 +68,7 @@ SelectorRequirement readRequirement(const YamlNode& node, const std::string& at,
     if (values.size() != 1) item.problem("values", "must have one element");
     return requirement;
   }
+  item.describeChoices("operator", {"In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"});
   if (!kubeapi::isLabelKey(key)) {
     item.problem("key", fmt::format("is {}", config::quoted(key)), "give the key of a label");
   }

@@ -79,7 +79,9 @@ void readStrategy(ObjectReader& reader, NodeResourcesFitArgs& args) {
   if (node == nullptr) return;
   ObjectReader strategy(*node, reader.pathOf("scoringStrategy"), reader.problems());
   std::string type;
-  if (!strategy.text("type", type) && strategy.any("type") == nullptr) {
+  strategy.choice("type", type,
+                  {"LeastAllocated", "MostAllocated", "RequestedToCapacityRatio", ""});
+  if (strategy.any("type") == nullptr) {
     strategy.problem("type", "is missing", fmt::format("give {}", kStrategies));
   } else if (type == "LeastAllocated") {
     args.strategy = Strategy::kLeastAllocated;
@@ -87,9 +89,6 @@ void readStrategy(ObjectReader& reader, NodeResourcesFitArgs& args) {
     args.strategy = Strategy::kMostAllocated;
   } else if (type == "RequestedToCapacityRatio") {
     args.strategy = Strategy::kRequestedToCapacityRatio;
-  } else if (!type.empty()) {
-    strategy.problem("type", fmt::format("is {}", config::quoted(type)),
-                     fmt::format("give {}", kStrategies));
   }
   readResources(strategy, {.max_weight = 100, .unique = false}, args.resources);
   readRatio(strategy, args.strategy == Strategy::kRequestedToCapacityRatio, args);

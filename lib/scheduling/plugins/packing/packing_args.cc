@@ -1,7 +1,5 @@
 #include "scheduling/plugins/packing/packing_args.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <string>
 
@@ -17,29 +15,15 @@ constexpr const char* kPack = "Pack";
 
 void PackingArgs::read(config::ObjectReader& reader) {
   std::string name;
-  if (reader.text("mode", name)) {
-    if (name == kPack) {
-      mode = placement::PackingMode::kPack;
-    } else if (name == kConsolidate) {
-      mode = placement::PackingMode::kConsolidate;
-    } else {
-      reader.problem("mode", fmt::format("is \"{}\"", name), "give Consolidate or Pack");
-    }
-  }
+  if (reader.choice("mode", name, {kConsolidate, kPack}))
+    mode = name == kPack ? placement::PackingMode::kPack : placement::PackingMode::kConsolidate;
   reader.boolean("spreadReplicas", spread_replicas);
   reader.integer("spareCapacityPercent", spare_capacity_percent, std::int64_t{0}, std::int64_t{50});
   prices.read(reader);
   // With a larger quantum all nodes would score the same. `window` is limited below so that old
   // pods stop influencing the score.
   reader.integer("quantum", quantum, std::int64_t{0}, std::int64_t{1'000'000});
-  double weight = imbalance_weight;
-  if (reader.number("imbalanceWeight", weight)) {
-    if (weight < 0 || weight > 1000) {
-      reader.problem("imbalanceWeight", fmt::format("is {}", weight), "give 0 to 1000");
-    } else {
-      imbalance_weight = weight;
-    }
-  }
+  reader.number("imbalanceWeight", imbalance_weight, 0, 1000);
   reader.integer("window", window, std::int64_t{1}, std::int64_t{65'536});
 }
 

@@ -28,6 +28,8 @@ double advertisedMemory(double gib, bool is_capacity) {
 }
 
 void readCapacityType(config::ObjectReader& reader, CapacityType& type) {
+  reader.describePattern("capacityType", "on-demand|spot|reserved",
+                         config::ObjectReader::LetterCase::kAny);
   std::string name;
   if (!reader.text("capacityType", name)) return;
   for (const auto each : {CapacityType::kOnDemand, CapacityType::kSpot, CapacityType::kReserved}) {
@@ -43,10 +45,8 @@ NodePrice readNodePrice(config::ObjectReader& reader) {
     if (reader.text(field, value)) value = base::lowerCase(value);
   };
   const auto number = [&](const char* field, double& value) {
-    reader.number(field, value);
-    if (value >= 0 && value <= 1e9) return;
-    reader.problem(field, fmt::format("is {}", value), "give 0 to 1000000000");
-    value = 1;
+    // A valid number replaces a wrong one, so that the mistake is reported only once.
+    if (!reader.number(field, value, 0, 1e9) && reader.any(field) != nullptr) value = 1;
   };
   NodePrice entry;
   text("instanceType", entry.instance_type);

@@ -64,15 +64,11 @@ void readPriceTable(config::ObjectReader& reader, std::string_view field, PriceA
   const config::YamlNode* map = reader.object(field);
   if (map == nullptr) return;
   config::ObjectReader entries(*map, reader.pathOf(field), reader.problems());
-  for (const config::YamlMember& member : map->members) {
+  for (const std::string& key : entries.keys()) {
     double value = 0;
-    if (!entries.number(member.key, value)) continue;
-    if (value >= 0 && value <= kHighestPrice) {
-      check(entries, member.key, value);
-      table[member.key] = value;
-    } else {
-      entries.problem(member.key, fmt::format("is {}", value), "give 0 to 1000000000");
-    }
+    if (!entries.number(key, value, 0, kHighestPrice)) continue;
+    check(entries, key, value);
+    table[key] = value;
   }
   entries.finish();
 }

@@ -17,10 +17,7 @@ using config::YamlNode;
 
 void readPolicy(ObjectReader& item, std::string_view field, base::Symbol& policy) {
   std::string text;
-  if (!item.text(field, text)) return;
-  policy = text;
-  if (text == "Honor" || text == "Ignore") return;
-  item.problem(field, fmt::format("is {}", config::quoted(text)), "give Honor or Ignore");
+  if (item.choice(field, text, {"Honor", "Ignore"})) policy = text;
 }
 
 // The fields that upstream does not validate.
@@ -39,6 +36,7 @@ void readRefinements(ObjectReader& item, kubeapi::TopologySpreadConstraint& cons
 void readWhenUnsatisfiable(ObjectReader& item, kubeapi::TopologySpreadConstraint& constraint) {
   std::string action;
   item.text("whenUnsatisfiable", action);
+  item.describeChoices("whenUnsatisfiable", {"DoNotSchedule", "ScheduleAnyway"});
   constraint.do_not_schedule = action == "DoNotSchedule";
   if (constraint.do_not_schedule || action == "ScheduleAnyway") return;
   item.problem("whenUnsatisfiable",
@@ -112,11 +110,9 @@ void PodTopologySpreadArgs::read(ObjectReader& reader) {
     constraints.push_back(constraint);
   });
   std::string type;
-  const bool given = reader.text("defaultingType", type);
-  if (given && type != "System" && type != "List") {
-    reader.problem("defaultingType", fmt::format("is {}", config::quoted(type)),
-                   "give System or List");
-  } else if (type != "List" && !constraints.empty()) {
+  const bool given = reader.choice("defaultingType", type, {"System", "List"});
+  const bool is_mistyped = !given && reader.any("defaultingType") != nullptr;
+  if (!is_mistyped && type != "List" && !constraints.empty()) {
     reader.problem("defaultConstraints", "is given with defaultingType System",
                    "set defaultingType: List");
   }

@@ -1,6 +1,7 @@
 #include "scheduling/plugins/random/random_args.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <limits>
 #include <string_view>
@@ -14,10 +15,10 @@ bool ratesNodes(const PluginDefinition& plugin) {
   return plugin.score != nullptr && plugin.score_role == config::ScoreRole::kRatesNodes;
 }
 
-std::string choices() {
-  std::string names = fmt::format("{}, {}", kFewestPods, kFewestPodsPerCapacity);
+std::vector<std::string> choices() {
+  std::vector<std::string> names = {std::string(kFewestPods), std::string(kFewestPodsPerCapacity)};
   for (const PluginDefinition& plugin : knownPlugins()) {
-    if (ratesNodes(plugin)) names.append(", ").append(plugin.name);
+    if (ratesNodes(plugin)) names.emplace_back(plugin.name);
   }
   return names;
 }
@@ -27,6 +28,7 @@ std::string choices() {
 void RandomArgs::read(config::ObjectReader& reader) {
   reader.integer("d", d, std::int64_t{1}, std::int64_t{1000});
   reader.integer("seed", seed, std::int64_t{0}, std::numeric_limits<std::int64_t>::max());
+  reader.describeChoices("best", choices());
   if (!reader.text("best", best) || best == kFewestPods || best == kFewestPodsPerCapacity) return;
   const auto id = findPlugin(best);
   if (id && ratesNodes(knownPlugins()[*id])) return;
@@ -35,7 +37,7 @@ void RandomArgs::read(config::ObjectReader& reader) {
                  preference
                      ? fmt::format("{} is already applied before the random nodes are chosen", best)
                      : fmt::format("is {}", config::quoted(best)),
-                 "give one of " + choices());
+                 fmt::format("give one of {}", fmt::join(choices(), ", ")));
 }
 
 void RandomArgs::write(config::YamlWriter& out) const {
