@@ -49,8 +49,10 @@ constexpr int kSenders = 8;
 // Extenders are slower than the API server, and accept fewer concurrent calls.
 constexpr int kExtenderSenders = 4;
 
-scheduling::SchedulerOptions schedulerOptions(const config::SchedulerConfig& config) {
+scheduling::SchedulerOptions schedulerOptions(const config::SchedulerConfig& config,
+                                              const Settings& at_start) {
   scheduling::SchedulerOptions options;
+  options.release = at_start.lease_namespace + "/" + at_start.config.leader_election.resource_name;
   options.profiles = schedulingProfiles(config);
   options.extenders = extenderSpecs(config);
   options.pod_initial_backoff = config.pod_initial_backoff;
@@ -175,7 +177,7 @@ void App::Impl::wire() {
   self_events_ = std::make_unique<SelfEvents>(foundation_.events(), leaseOf(settings_),
                                               "stowage-scheduler", program::hostName());
   makeVersion();
-  scheduling::SchedulerOptions options = schedulerOptions(settings_.config);
+  scheduling::SchedulerOptions options = schedulerOptions(settings_.config, settings_);
   options.features = version_->features();
   const bool workloads = needsWorkloads(options);
   makeScheduler(std::move(options));
@@ -337,7 +339,7 @@ base::Status App::Impl::reconfigure(const config::SchedulerConfig& config) {
   auto clients = openExtenders(config, foundation_.clock(), foundation_.metrics());
   if (!clients) return clients.error();
   if (!clients->empty()) startExtenders();
-  scheduling::SchedulerOptions options = schedulerOptions(config);
+  scheduling::SchedulerOptions options = schedulerOptions(config, settings_);
   if (needsWorkloads(options)) watches_->watchWorkloads();
   // The whole change is applied between two scheduling decisions.
   loop_->push(
@@ -364,6 +366,10 @@ void App::Impl::addHealthChecks() {
     return {base::Code::kUnavailable,
             "the scheduling thread has not processed the first lists yet"};
   });
+  // The chart routes pods to Stowage while a replica is ready, so a standby must not stay ready
+  // when no pod would be scheduled.
+  health.add("leader-active", HealthGroup::kReadyz,
+             [this] { return foundation_.checkSomebodyLeads(); });
   health.add("scheduling-loop", HealthGroup::kLivez | HealthGroup::kHealthz,
              [this]() -> base::Status {
                // The loop comes round every second when all is quiet; a decision takes

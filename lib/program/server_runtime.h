@@ -48,6 +48,10 @@ class ServerRuntime {
   void elect(k8sclient::LeaseOptions lease, std::function<void(const std::stop_token&)> work,
              std::function<void()> on_lost);
   [[nodiscard]] bool elects() const { return elector_ != nullptr; }
+  // Succeeds without an election, and while this process sees that some replica leads.
+  [[nodiscard]] base::Status checkSomebodyLeads() const {
+    return elects() ? elector_->checkSomebodyLeads() : base::Status();
+  }
 
   // Serves and sends events.
   base::Status start();

@@ -21,11 +21,6 @@ namespace {
 using planning::Cause;
 using planning::Reason;
 
-bool hasValue(const kubeapi::Labels& labels, const Symbol& key, std::string_view value) {
-  const Symbol* found = labels.find(key);
-  return found != nullptr && found->view() == value;
-}
-
 bool mayReject(const config::ExtenderConfig& extender, const kubeapi::Pod& pod) {
   scheduling::ExtenderSpec spec;
   for (const auto& resource : extender.managed_resources)
@@ -182,10 +177,8 @@ bool MoveRules::isOwnScheduler(const Symbol& name) const {
 
 // The same conditions as in the chart's admission policy.
 Symbol MoveRules::schedulerOf(const kubeapi::Pod& pod) const {
-  static const Symbol routed("stowage.dev/routed");
   static const Symbol upstream("default-scheduler");
-  const Symbol& in_template =
-      hasValue(pod.meta.annotations, routed, "true") ? upstream : pod.spec.scheduler_name;
+  const Symbol& in_template = conventions::wasRouted(pod) ? upstream : pod.spec.scheduler_name;
   if (isOwnScheduler(in_template)) return in_template;
   const config::RebalancingConfig& settings = config_.rebalancing;
   const Symbol* own_label = pod.meta.labels.find(conventions::routingLabel());

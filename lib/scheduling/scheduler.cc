@@ -287,12 +287,8 @@ const ClusterView& Scheduler::view() { return impl_->cluster; }
 
 ProfileRunner& Scheduler::profileOf(const kubeapi::Pod& pod) {
   const auto& profiles = impl_->profiles;
-  const auto found = std::find_if(profiles.begin(), profiles.end(), [&](const auto& runner) {
-    return !runner->retired() && runner->schedulerName() == pod.spec.scheduler_name.view();
-  });
-  const auto first = std::find_if(profiles.begin(), profiles.end(),
-                                  [](const auto& runner) { return !runner->retired(); });
-  return **(found == profiles.end() ? first : found);
+  if (const auto number = profileNumberOf(profiles, impl_->options, pod)) return *profiles[*number];
+  return **std::ranges::find_if(profiles, [](const auto& runner) { return !runner->retired(); });
 }
 
 PodInspection Scheduler::inspect(const kubeapi::PodPtr& pod, const InspectOptions& options) {

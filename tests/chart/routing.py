@@ -10,6 +10,7 @@ from cluster import LIMIT, wait_for
 from routing_pods import pod
 
 OURS, DEFAULT = "stowage-routed", "default-scheduler"
+MARKS = {"stowage.dev/routed": "true", "stowage.dev/routed-to": f"router/route-stowage-scheduler/{OURS}"}
 HELM = ("--namespace", "router", "--wait", "--timeout", f"{LIMIT}s")
 
 
@@ -79,7 +80,7 @@ class Routing:
             with self.subTest(pod=name):
                 self.assertEqual(
                     admitted[name],
-                    (OURS, {**annotations, "stowage.dev/routed": "true"})
+                    (OURS, annotations | MARKS)
                     if each in routed
                     else (each["spec"].get("schedulerName", DEFAULT), annotations),
                 )

@@ -1,6 +1,8 @@
 {{- if and .Values.scheduler.enabled .Values.scheduler.routing.enabled }}
 {{- $me := dict "root" . "program" "scheduler" }}
 {{- $routing := include "stowage.routing" . | fromYaml }}
+{{- /* The scheduler places a pod with this mark even if no profile has the name any more (lib/conventions/scheduler_names.h). */}}
+{{- $routedTo := printf "%s/%s/%s" (include "stowage.namespace" .) (include "stowage.name" $me) $routing.schedulerName }}
 {{- $api := include "stowage.policyApi" . }}
 apiVersion: {{ $api }}
 kind: MutatingAdmissionPolicy
@@ -40,6 +42,13 @@ spec:
     expression: object.spec.?nodeName.orValue('') == ''
   - name: no-daemon
     expression: "!object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')"
+  # HAMi's webhook runs later, and gives a pod to HAMi's scheduler only if the pod still names the default scheduler.
+  # The names are the defaults of HAMi's chart.
+  - name: no-hami-resources
+    expression: >-
+      ![object.spec.containers, object.spec.?initContainers.orValue([])].exists(containers, containers.exists(c,
+      c.?resources.?requests.orValue({}).exists(name, name.contains('/') && name.matches(
+      '^(nvidia.com/gpu(mem|cores)|hygon.com/dcu(num|mem|cores)|cambricon.com/(vmlu|mlu.smlu)|mthreads.com/(vgpu|sgpu)|metax-tech.com/(sgpu|v)|iluvatar.ai/.*(vgpu|vcuda|vMem|vCore)|huawei.com/Ascend.*-memory)'))))
   {{- if .Values.scheduler.resourceClaims.enabled }}
   - name: few-device-claims
     expression: size(object.spec.?resourceClaims.orValue([])) <= 256
@@ -111,7 +120,8 @@ spec:
         JSONPatch{op: 'replace', path: '/spec/schedulerName', value: {{ toJson $routing.schedulerName }}},
         size(object.metadata.?annotations.orValue({})) > 0
         ? JSONPatch{op: 'add', path: '/metadata/annotations/stowage.dev~1routed', value: 'true'}
-        : JSONPatch{op: 'add', path: '/metadata/annotations', value: {'stowage.dev/routed': 'true'}}]
+        : JSONPatch{op: 'add', path: '/metadata/annotations', value: {'stowage.dev/routed': 'true'}},
+        JSONPatch{op: 'add', path: '/metadata/annotations/stowage.dev~1routed-to', value: {{ toJson $routedTo }}}]
 ---
 apiVersion: {{ $api }}
 kind: MutatingAdmissionPolicyBinding

@@ -261,6 +261,7 @@ void LeaderElector::publish() {
   const std::string holder = machine_.holder();
   {
     const base::MutexLock lock(mutex_);
+    active_until_ = machine_.activeUntil();
     if (holder == holder_) return;
     holder_ = holder;
   }
@@ -285,6 +286,14 @@ base::Status LeaderElector::check(base::Duration tolerance) const {
   return {base::Code::kInternal,
           "leader election: lease " + options_.name +
               " has not been renewed in time and leadership was not given up"};
+}
+
+base::Status LeaderElector::checkSomebodyLeads() const {
+  const base::MutexLock lock(mutex_);
+  if (leading_ || clock_.now() <= active_until_) return {};
+  return {base::Code::kUnavailable,
+          "this process has not seen a leader renew the lease " + options_.name +
+              " recently; check its connection to the API server, its token and its permissions"};
 }
 
 }  // namespace stowage::k8sclient

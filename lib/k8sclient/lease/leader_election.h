@@ -57,6 +57,9 @@ class LeaderElector {
   // Fails if this process considers itself the leader but has not renewed for the lease duration
   // plus `tolerance`. The elector is then stuck, and the process should be restarted.
   [[nodiscard]] base::Status check(base::Duration tolerance = std::chrono::seconds(20)) const;
+  // Fails unless this process leads, or has seen the lease change in the last minute or within two
+  // lease durations, whichever is longer. Nobody may be leading then.
+  [[nodiscard]] base::Status checkSomebodyLeads() const;
 
  private:
   bool acquire(const std::stop_token& stop);
@@ -95,6 +98,7 @@ class LeaderElector {
   bool leading_ GUARDED_BY(mutex_) = false;
   std::string holder_ GUARDED_BY(mutex_);
   base::SteadyTime renewed_at_ GUARDED_BY(mutex_) = {};
+  base::SteadyTime active_until_ GUARDED_BY(mutex_) = base::SteadyTime::min();
 };
 
 }  // namespace stowage::k8sclient

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <limits>
 
 namespace stowage::k8sclient {
@@ -9,6 +10,8 @@ namespace stowage::k8sclient {
 namespace {
 
 using std::chrono::seconds;
+
+constexpr base::Duration kMinActiveTime = seconds(60);
 
 // Whether the two records say the same, apart from bookkeeping of the API server.
 bool sameRecord(const kubeapi::Lease& a, const kubeapi::Lease& b) {
@@ -71,6 +74,10 @@ std::string LeaseMachine::holder() const {
 }
 
 void LeaseMachine::observe(kubeapi::LeasePtr lease, base::SteadyTime now) {
+  // A failover takes about one lease duration. During an upgrade, the holder may use a longer one.
+  const base::Duration duration =
+      std::max<base::Duration>(options_.lease_duration, seconds(lease->duration_seconds));
+  if (observed_ != nullptr) active_until_ = now + std::max(kMinActiveTime, 2 * duration);
   observed_ = std::move(lease);
   observed_at_ = now;
 }

@@ -75,6 +75,9 @@ class LeaseMachine {
   // When the record that was seen last runs out unless it changes again; nullopt when no one holds
   // it.
   [[nodiscard]] std::optional<base::SteadyTime> expiresAt() const;
+  // Returns until when the last change of the record shows that the election works. Reading the
+  // record for the first time is no change, because its holder may have stopped long ago.
+  [[nodiscard]] base::SteadyTime activeUntil() const { return active_until_; }
   // Returns true if we are the holder of the lease as last seen.
   [[nodiscard]] bool ours() const;
   // Returns true if the last renewal had to read the lease because the direct update failed.
@@ -98,6 +101,7 @@ class LeaseMachine {
   bool slow_path_ = false;
   kubeapi::LeasePtr observed_;
   base::SteadyTime observed_at_{};
+  base::SteadyTime active_until_ = base::SteadyTime::min();
   base::SteadyTime began_{};  // when the current try began
 };
 

@@ -29,13 +29,8 @@ std::optional<std::uint32_t> DeferredResizes::responsibleProfile(const kubeapi::
     return std::nullopt;
   if (!isResizeDeferred(pod) || isResizeEvaluated(pod) || pod.meta.deletion_time)
     return std::nullopt;
-  for (std::uint32_t i = 0; i < context_.profiles.size(); ++i) {
-    const ProfileRunner& runner = *context_.profiles[i];
-    if (!runner.retired() && runner.schedulerName() == pod.spec.scheduler_name.view() &&
-        evaluatesResizes(runner.profile()))
-      return i;
-  }
-  return std::nullopt;
+  const auto number = profileNumberOf(context_.profiles, context_.options, pod);
+  return number && evaluatesResizes(context_.profiles[*number]->profile()) ? number : std::nullopt;
 }
 
 void DeferredResizes::onChange(const PodChange& change) {

@@ -36,27 +36,21 @@ EventHandlers::EventHandlers(Context& context, BindingCycle& binding, Evictions&
       evictions_(evictions),
       preemption_(preemption),
       gangs_(gangs) {
-  mapProfiles();
+  noteOwnSchedulers();
 }
 
 // ---- profiles ----
 
-void EventHandlers::mapProfiles() {
-  profiles_.clear();
+void EventHandlers::noteOwnSchedulers() {
   Symbols names;
-  for (std::uint32_t i = 0; i < context_.profiles.size(); ++i) {
-    if (context_.profiles[i]->retired()) continue;
-    const Symbol name(context_.profiles[i]->schedulerName());
-    profiles_.emplace(name, i);
-    names.insert(name);
+  for (const auto& profile : context_.profiles) {
+    if (!profile->retired()) names.insert(Symbol(profile->schedulerName()));
   }
   preemption_.setOwnSchedulers(std::move(names));
 }
 
 std::optional<std::uint32_t> EventHandlers::profileOf(const kubeapi::Pod& pod) const {
-  const auto found = profiles_.find(pod.spec.scheduler_name);
-  if (found == profiles_.end()) return std::nullopt;
-  return found->second;
+  return profileNumberOf(context_.profiles, context_.options, pod);
 }
 
 void EventHandlers::keepForLaterProfiles(const kubeapi::PodPtr& pod) {
@@ -71,7 +65,7 @@ void EventHandlers::forgetOtherPod(const kubeapi::PodPtr& pod) {
 }
 
 void EventHandlers::onProfilesChange() {
-  mapProfiles();
+  noteOwnSchedulers();
   std::vector<kubeapi::PodPtr> ours;
   for (const auto& [uid, other] : context_.others.pending()) {
     if (profileOf(*other.pod)) ours.push_back(other.pod);

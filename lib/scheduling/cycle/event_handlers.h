@@ -24,7 +24,6 @@
 #include <concepts>
 #include <cstdint>
 #include <optional>
-#include <unordered_map>
 
 #include "kubeapi/pod.h"
 #include "scheduling/algorithm/preemption/preemption_state.h"
@@ -96,7 +95,7 @@ class EventHandlers {
   void onBudgetAccess(bool readable);
   void onStorageAccess(const StorageOutage& outage);
   void forgetOtherPod(const kubeapi::PodPtr& pod);
-  void mapProfiles();
+  void noteOwnSchedulers();
   [[nodiscard]] std::optional<std::uint32_t> profileOf(const kubeapi::Pod& pod) const;
 
   Context& context_;
@@ -104,7 +103,6 @@ class EventHandlers {
   Evictions& evictions_;
   PreemptionState& preemption_;
   GangCycle& gangs_;
-  std::unordered_map<Symbol, std::uint32_t> profiles_;  // by scheduler name
 };
 
 }  // namespace stowage::scheduling

@@ -45,11 +45,9 @@ bool anyClaimsIn(const std::vector<std::pair<kubeapi::PodPtr, Symbol>>& members)
 
 ProfileRunner* profileOfGang(const Context& context, const Gang& gang) {
   if (gang.members.empty()) return nullptr;
-  const std::string_view name = gang.members.begin()->second->spec.scheduler_name.view();
-  const auto found = std::ranges::find_if(context.profiles, [&](const auto& profile) {
-    return !profile->retired() && profile->schedulerName() == name;
-  });
-  return found == context.profiles.end() ? nullptr : found->get();
+  const auto number =
+      profileNumberOf(context.profiles, context.options, *gang.members.begin()->second);
+  return number ? context.profiles[*number].get() : nullptr;
 }
 
 void GangHolds::refreshAt(const GangKey& key, base::SteadyTime due) {

@@ -54,20 +54,21 @@ Reconfiguration::Runners Reconfiguration::successors() {
 }
 
 // A shape (a pod's requests and constraints) belongs to one runner, so each pod gets a new one.
-// Pods of a removed profile leave the queue, except for those in flight, whose binding continues.
+// Pods that lose or change their profile leave the queue, and return with their new one if they
+// have one. Those in flight stay, because their binding continues.
 void Reconfiguration::moveEntries(const Runners& successors) {
   context_.queue.forEach([&](QueuedPod& entry) {
-    ProfileRunner& next = *successors[entry.profile];
-    if (next.retired()) {
+    const auto number = profileNumberOf(successors, context_.options, *entry.pod);
+    if (number != entry.profile) {
       event_handlers_.keepForLaterProfiles(entry.pod);
       if (entry.place != Place::kInFlight) {
         dropFromQueue(context_, entry);
         return;
       }
     }
-    const ShapeId shape = next.acquireShape(*entry.pod);
     context_.profiles[entry.profile]->shapes().release(entry.shape);
-    entry.shape = shape;
+    entry.profile = number.value_or(entry.profile);
+    entry.shape = successors[entry.profile]->acquireShape(*entry.pod);
     entry.signature = nullptr;  // which labels matter depends on the profile
   });
   ++context_.rule_changes;

@@ -1,6 +1,22 @@
 #include "scheduling/state/context.h"
 
+#include "conventions/scheduler_names.h"
+
 namespace stowage::scheduling {
+
+std::optional<std::uint32_t> profileNumberOf(
+    const std::vector<std::unique_ptr<ProfileRunner>>& profiles, const SchedulerOptions& options,
+    const kubeapi::Pod& pod) {
+  const auto number_of = [&](std::string_view name) -> std::optional<std::uint32_t> {
+    for (std::uint32_t i = 0; i < profiles.size(); ++i) {
+      if (!profiles[i]->retired() && profiles[i]->schedulerName() == name) return i;
+    }
+    return std::nullopt;
+  };
+  const auto named = number_of(pod.spec.scheduler_name.view());
+  if (named || !conventions::wasRoutedBy(pod, options.release)) return named;
+  return number_of(options.profiles.front().scheduler_name);
+}
 
 void uncountUnschedulable(Context& context, QueuedPod& entry) {
   if (entry.counted != 0) context.metrics.rejectedBy(entry.profile, entry.counted, -1);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "base/clock.h"
@@ -51,6 +52,13 @@ struct Context {
   OtherSchedulers others = {};
   SurgePods surges = {};
 };
+
+// Returns the number of the profile that schedules the pod, or nullopt for the pod of another
+// scheduler. A pod that this release has routed under a name that no profile has belongs to the
+// first profile, because its schedulerName cannot follow a renaming or a rollback.
+std::optional<std::uint32_t> profileNumberOf(
+    const std::vector<std::unique_ptr<ProfileRunner>>& profiles, const SchedulerOptions& options,
+    const kubeapi::Pod& pod);
 
 // Stores a newer version of the pod in its queue entry. Returns true if its shape (the scheduling
 // requirements that equal pods share) has changed.

@@ -18,6 +18,8 @@ namespace stowage::scheduling {
 
 struct SchedulerOptions {
   std::vector<Profile> profiles;  // at least one, unique names
+  // The NAMESPACE/NAME by which the chart's routing policy marks the pods that it sends here.
+  std::string release;
   std::vector<ExtenderSpec> extenders;
   // The scheduler behaves like a kube-scheduler that has these features.
   kubeapi::SchedulerFeatures features;

@@ -317,5 +317,33 @@ TEST(Reconfigure, AHundredFlipsUnderLoadLoseNoPod) {
   EXPECT_EQ(left.active + left.backoff + left.unschedulable + left.gated, 0U);
 }
 
+SchedulerOptions releaseWithProfile(const std::string& name) {
+  SchedulerOptions options = with({profile(name)});
+  options.release = "home/ours";
+  return options;
+}
+PodBuilder routedPod(const std::string& name, const std::string& scheduler,
+                     const std::string& mark) {
+  return makePod(name).cpu("1").scheduler(scheduler).annotation("stowage.dev/routed-to", mark);
+}
+
+TEST(Reconfigure, OnlyPodsThatThisReleaseRoutedArePlacedUnderAnotherName) {
+  SchedulerHarness h;
+  h.scheduler->reconfigure(releaseWithProfile("former"));
+  h.add(routedPod("waiting", "former", "home/ours/former"));
+  h.add(makePod("opted-in").scheduler("former"));
+  h.settle();
+  h.scheduler->reconfigure(releaseWithProfile("current"));
+  h.add(routedPod("rolled-back", "later", "home/ours/later"));
+  h.add(routedPod("of-another-release", "former", "home/theirs/former"));
+  h.add(routedPod("taken-by-a-webhook", "volcano", "home/ours/former"));
+  h.add(routedPod("restored", "default-scheduler", "home/ours/default-scheduler"));
+  h.add(makeNode("n").cpu("8").memory("8Gi"));
+  h.settle();
+  for (const char* name : {"waiting", "rolled-back"}) EXPECT_EQ(h.boundTo(name), "n") << name;
+  for (const char* name : {"opted-in", "of-another-release", "taken-by-a-webhook", "restored"})
+    EXPECT_EQ(h.boundTo(name), "") << name;
+}
+
 }  // namespace
 }  // namespace stowage::testing

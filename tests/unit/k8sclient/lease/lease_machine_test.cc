@@ -305,5 +305,25 @@ TEST(LeaseIdentityTest, IsHostnameAndAUuid) {
   EXPECT_NE(first, leaseIdentity("host-1", rng));
 }
 
+TEST_F(LeaseMachineTest, OnlyAChangeOfTheLeaseShowsThatSomebodyLeads) {
+  a_.tries();
+  b_.tries();
+  EXPECT_LT(b_.machine().activeUntil(), b_.clock.now()) << "the holder may have stopped long ago";
+  pass(seconds(2));
+  a_.tries();
+  b_.tries();
+  const base::SteadyTime until = b_.clock.now() + seconds(60);
+  EXPECT_EQ(b_.machine().activeUntil(), until);
+  pass(seconds(2));
+  b_.tries();
+  EXPECT_EQ(b_.machine().activeUntil(), until);
+
+  kubeapi::Lease longer = *server_.get();
+  longer.duration_seconds = 137;
+  server_.put(longer);
+  b_.tries();
+  EXPECT_EQ(b_.machine().activeUntil(), b_.clock.now() + seconds(274));
+}
+
 }  // namespace
 }  // namespace stowage::k8sclient
