@@ -50,12 +50,19 @@ class Render(unittest.TestCase):
         for helm in HELMS.values():
             self.assertIn("--reset-then-reuse-values ", chart.command(helm, "upgrade", "--help").stdout)
 
+    def test_with_host_network_an_old_pod_stops_first(self):
+        shown = chart.render(HELM, "--set=scheduler.extraPodSpec.hostNetwork=true")
+        strategies = [d["spec"]["strategy"]["rollingUpdate"] for d in shown if d["kind"] == "Deployment"]
+        self.assertCountEqual(strategies, [{"maxSurge": 0, "maxUnavailable": 1}, {"maxSurge": 1, "maxUnavailable": 0}])
+
     def test_a_typo_or_a_wrong_type_fails_by_name(self):
         for flag, named in [("replicaCout=3", "replicaCout"), ("scheduler.replicaCout=3", "replicaCout"),
                             ("operator.rbac.hook=true", "hook"), ("scheduler.replicaCount=two", "replicaCount"),
                             ("image.digest=latest", "digest"), ("operator.workers=65", "workers"),
                             ("metrics.serviceMonitor.renderMode=maybe", "renderMode"), ("namespaceOverride=Not_One", "namespaceOverride"), ("fullnameOverride=stowage.prod", "fullnameOverride"),
                             ("metrics.prometheusRule.alerts.StowageSLISlow.fro=1m", "fro"),
+                            ("scheduler.config.rebalancing.mode=Off", "mode"), ("scheduler.config.startFrist.enabled=true", "startFrist"),
+                            ("scheduler.nodePrices[0].prize=1", "prize"),
                             ("scheduler.livenessProbe.periodSeconds=often", "periodSeconds"),
                             *((f"scheduler.config.rebalancing.maxUnavailable={wrong}", "maxUnavailable") for wrong in (0, 201, "10%")),
                             *((f"scheduler.config.startFirst.holdTimeout={wrong}", "holdTimeout") for wrong in (90, "2min"))]:

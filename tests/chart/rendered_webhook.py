@@ -37,6 +37,19 @@ class EvictionWebhook(unittest.TestCase):
             pod["volumes"][-1]["secret"], {"secretName": certificate["spec"]["secretName"], "optional": True}
         )
 
+    def test_helm_never_writes_a_bundle_that_cert_manager_owns(self):
+        names = {self.render(f"certManager={each}")[2]["metadata"]["name"] for each in ("true", "false")}
+        self.assertEqual(len(names), 2)
+
+    def test_the_services_select_the_pods_by_different_labels(self):
+        part_of = r"app\.kubernetes\.io/part-of=platform"
+        for flags in ((), (f"--set=commonLabels.{part_of}",), (f"--set=scheduler.podLabels.{part_of}",)):
+            shown = chart.render(HELM, *WEBHOOK, *flags)
+            selectors = [frozenset(d["spec"]["selector"].items()) for d in shown if d["kind"] == "Service"]
+            pods = [d["spec"]["template"]["metadata"]["labels"] for d in shown if d["kind"] == "Deployment"]
+            self.assertEqual(len(set(selectors)), 3)
+            self.assertEqual([sum(each <= set(pod.items()) for pod in pods) for each in selectors], [1] * 3)
+
     def test_an_existing_secret_and_another_port(self):
         kinds, pod, configuration = self.render("tlsSecret=mine", f"caBundle={chart.PEM}", "port=9443")
         self.assertFalse({"Secret", "Certificate"} & set(kinds))

@@ -1,8 +1,7 @@
 # On nodes of the control plane, before there is a network of pods: until then they are not ready. Not for a namespace that is
-# restricted. The port is the node's: kube-scheduler has 10259, and of two replicas on a node one has to go first.
+# restricted. The port is the node's: kube-scheduler has 10259.
 scheduler:
   port: 10359
-  strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}
   extraPodSpec: {hostNetwork: true, dnsPolicy: ClusterFirstWithHostNet}
   nodeSelector: {node-role.kubernetes.io/control-plane: ""}
   tolerations:

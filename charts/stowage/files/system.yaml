@@ -4,6 +4,7 @@ namespaces: [
   kube-*,
   gke-*, gmp-*, config-management-*,
   aks-command, aks-istio-*, app-routing-system, azure-arc,
+  acstor, azureml, azappconfig-system, dataprotection-microsoft, sc-system, azure-extensions-usage-system,
   amazon-cloudwatch, amazon-guardduty,
   ibm-system, openshift, openshift-*, cattle-*, vmware-system-*, tkg-system,
   capi-*, capa-system, capg-system, capo-system, capv-system, capz-system,

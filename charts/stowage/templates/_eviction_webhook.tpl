@@ -26,7 +26,7 @@
 {{- else if not $scheduler.rbac.preemption -}}
 {{ fail "scheduler.evictionWebhook needs scheduler.rbac.preemption=true, which lets the scheduler read PodDisruptionBudgets" }}
 {{- else if and ($scheduler.extraPodSpec).hostNetwork (eq $port 10250) -}}
-{{ fail "scheduler.evictionWebhook.port cannot be 10250 with hostNetwork, because the kubelet uses that port: choose one that is free on the nodes" }}
+{{ fail "scheduler.evictionWebhook.port cannot be 10250 with hostNetwork, because the kubelet uses that port: choose one that is free on the nodes, such as 9443" }}
 {{- else if eq $port (int $scheduler.port) -}}
 {{ fail "scheduler.evictionWebhook.port and scheduler.port must differ" }}
 {{- else if and $webhook.certManager $webhook.tlsSecret -}}

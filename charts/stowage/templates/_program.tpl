@@ -25,7 +25,12 @@ spec:
   revisionHistoryLimit: {{ $v.revisionHistoryLimit }}
   selector:
     matchLabels: {{- include "stowage.selector" . | nindent 6 }}
-  {{- with $v.strategy }}
+  {{- $strategy := $v.strategy }}
+  {{- /* Two pods cannot share a host port, so without a spare node an old pod must stop before a new one can start. */}}
+  {{- if and ($v.extraPodSpec).hostNetwork (has (toString (($strategy).rollingUpdate).maxUnavailable) (list "0" "0%")) }}
+  {{- $strategy = set (deepCopy $strategy) "rollingUpdate" (dict "maxSurge" 0 "maxUnavailable" 1) }}
+  {{- end }}
+  {{- with $strategy }}
   strategy: {{- toYaml (eq (toString .type) "Recreate" | ternary (omit . "rollingUpdate") .) | nindent 4 }}
   {{- end }}
   template:

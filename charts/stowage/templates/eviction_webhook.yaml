@@ -6,6 +6,8 @@
 {{- $namespace := include "stowage.namespace" . }}
 {{- $host := printf "%s.%s.svc" $name $namespace }}
 {{- $configuration := printf "%s-evictions" (include "stowage.clusterName" $me) }}
+{{- /* cert-manager owns the caBundle of its configuration, so Helm 4 would report a conflict if the chart wrote it again. */}}
+{{- $ofCertManager := printf "%s-cert-manager" $configuration }}
 {{- $bundle := $webhook.caBundle }}
 {{- $days := 3650 }}
 # Unlike the Service for metrics, this one has only ready replicas.
@@ -16,7 +18,11 @@ metadata:
   namespace: {{ $namespace | quote }}
   labels: {{- include "stowage.labels" (dict "root" . "program" "eviction-webhook") | nindent 4 }}
 spec:
-  selector: {{- include "stowage.selector" $me | nindent 4 }}
+  selector:
+    {{- include "stowage.selector" $me | nindent 4 }}
+    {{- /* All these pods have the next label too. AKS Automatic refuses two Services with the same selector. */}}
+    {{- $podLabels := include "stowage.labels" (dict "root" . "program" "scheduler" "more" .Values.scheduler.podLabels "pods" true) | fromYaml }}
+    {{- pick $podLabels "app.kubernetes.io/part-of" | toYaml | nindent 4 }}
   ports:
   - {name: webhook, port: 443, targetPort: webhook, protocol: TCP}
 {{- if $webhook.certManager }}
@@ -49,8 +55,10 @@ spec:
 {{- $pair := genSignedCert $name nil (list $host) $days $ca }}
 {{- $data = dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $pair.Cert) "tls.key" (b64enc $pair.Key) }}
 {{- /* Replicas serve the former certificate until the kubelet updates their volume, so its CA is trusted until the next upgrade. */}}
-{{- range (lookup "admissionregistration.k8s.io/v1" "ValidatingWebhookConfiguration" "" $configuration).webhooks }}
+{{- range $former := list $configuration $ofCertManager }}
+{{- range (lookup "admissionregistration.k8s.io/v1" "ValidatingWebhookConfiguration" "" $former).webhooks }}
 {{- $bundle = default "" .clientConfig.caBundle | b64dec }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- $bundle = print (get $data "ca.crt" | b64dec) (default "" $bundle) }}
@@ -68,7 +76,7 @@ data: {{- toYaml $data | nindent 2 }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
-  name: {{ $configuration | quote }}
+  name: {{ ternary $ofCertManager $configuration (not (empty $webhook.certManager)) | quote }}
   labels: {{- include "stowage.labels" $me | nindent 4 }}
   annotations:
     # Otherwise AKS edits the namespaceSelector, and the next server-side apply fails with a conflict.
