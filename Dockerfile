@@ -40,6 +40,7 @@ ARG SOURCE_DATE_EPOCH=0
 ARG CROSS=""
 ARG JOBS=""
 ARG RELEASE_FLAGS=""
+ARG STOWAGE_PUBLISHED_AT=""
 ARG DEB_MAINTAINER=""
 RUN --mount=type=cache,target=/var/cache/ccache export STOWAGE_COMMIT=${REVISION} && \
     make release && scripts/package/archives.sh build/release /archives && rm -rf build
@@ -54,6 +55,7 @@ ARG SOURCE_DATE_EPOCH=0
 ARG CROSS=""
 ARG JOBS=""
 ARG RELEASE_FLAGS=""
+ARG STOWAGE_PUBLISHED_AT=""
 # In one layer, and without object files: the builder would keep them for every commit.
 RUN --mount=type=cache,target=/var/cache/ccache export STOWAGE_COMMIT=${REVISION} && \
     make release && scripts/image/closure.sh build/release /image && rm -rf build

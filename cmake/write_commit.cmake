@@ -7,5 +7,7 @@ endif()
 if(NOT commit)
   set(commit unknown)
 endif()
-file(WRITE ${OUT}.new "#pragma once\n#define STOWAGE_COMMIT \"${commit}\"\n")
+# scripts/package/publish.sh names the registry that gets the image and the chart of this build.
+file(WRITE ${OUT}.new
+  "#pragma once\n#define STOWAGE_COMMIT \"${commit}\"\n#define STOWAGE_PUBLISHED_AT \"$ENV{STOWAGE_PUBLISHED_AT}\"\n")
 file(COPY_FILE ${OUT}.new ${OUT} ONLY_IF_DIFFERENT)

@@ -8,6 +8,7 @@ namespace stowage::base {
 
 std::string_view version() { return STOWAGE_VERSION; }
 std::string_view commit() { return STOWAGE_COMMIT; }
+std::string_view publishedAt() { return STOWAGE_PUBLISHED_AT; }
 
 std::string_view compiler() {
 #if defined(__clang__)

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "check/file_input.h"
 #include "check/rules.h"
 #include "explain/object_text.h"
 
@@ -42,6 +43,8 @@ std::vector<CheckFinding> checkObjects(const snapshot::Snapshot& snapshot) {
   std::vector<CheckFinding> findings = checkPodsAndNodes({}, snapshot);
   checkProviders({}, snapshot, findings);
   checkReleases(nullptr, snapshot, findings);
+  checkBackups(snapshot, findings);
+  checkOwnBudgets(inputFromFiles(snapshot), snapshot, findings);
   sortBySeverity(findings);
   return findings;
 }
@@ -52,6 +55,8 @@ std::vector<CheckFinding> checkCluster(const CheckInput& input,
   checkProviders(input, snapshot, findings);
   checkPrograms(input, findings);
   checkRouting(input, snapshot, findings);
+  checkBackups(snapshot, findings);
+  checkOwnBudgets(input, snapshot, findings);
   checkReleases(&input, snapshot, findings);
   checkKarpenterDrift(input, snapshot, findings);
   checkKarpenterOptOuts(input, snapshot, findings);

@@ -39,6 +39,9 @@ struct InstalledProgram {
   bool has_own_config = false;  // It uses scheduler.existingConfigMap.
   std::string release = {};     // It is empty unless Helm manages the Deployment.
   std::string release_namespace = {};
+  bool is_managed_by_flux = false;  // Flux would undo a helm command.
+  std::string image = {};
+  std::string config_error = {};  // It says why the scheduler refuses its configuration.
 
   [[nodiscard]] bool movesPods() const {
     return rebalancing && rebalancing->mode == config::RebalancingMode::kEnabled;
@@ -122,6 +125,8 @@ struct CheckInput {
   base::WallTime now;    // It is the API server's time, if that could be read.
   int server_minor = 0;  // It is 37 for Kubernetes 1.37, and 0 if the version is unknown.
   std::string own_version;
+  std::string published_at = {};  // The registry with the chart of this version, if there is one.
+  bool from_files = false;        // server_minor is then only a lower bound.
   std::vector<InstalledProgram> programs;
   bool programs_unread = false;  // The Deployments could not be listed, so programs may exist.
   std::vector<ProgramPermissions> permissions;
@@ -142,6 +147,7 @@ struct CheckInput {
   std::optional<WebhookProbe> webhook_probe = {};  // It is absent if no webhook was found.
   // The namespaces of the admission webhooks without which no pod can be created or bound.
   std::vector<std::string> pod_webhook_namespaces = {};
+  bool pod_webhooks_unread = false;
 };
 
 }  // namespace stowage::check

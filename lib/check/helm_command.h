@@ -16,7 +16,7 @@ struct HelmCommand {
 
 // `installed` is null for a new installation. Each value has the form NAME=VALUE.
 // `overrides_context` says that the user's flags replace parts of the kubeconfig's context.
-HelmCommand helmCommandFor(const InstalledProgram* installed, const std::string& plugin_version,
+HelmCommand helmCommandFor(const InstalledProgram* installed, const CheckInput& input,
                            const std::vector<std::string>& values, bool overrides_context);
 
 }  // namespace stowage::check

@@ -5,8 +5,10 @@
 #include <set>
 
 #include "check/rules.h"
+#include "conventions/node_labels.h"
 #include "conventions/pod_marks.h"
 #include "input/missing_input.h"
+#include "planning/rules/release_rules.h"
 #include "shell/command.h"
 #include "simulation/eviction_api.h"
 #include "snapshot/pod_moves.h"
@@ -17,22 +19,37 @@ void checkKarpenterDrift(const CheckInput& input, const snapshot::Snapshot& snap
                          std::vector<CheckFinding>& out) {
   if (input.pools_without_grace.empty() && input.drifted_without_grace.empty()) return;
   const simulation::EvictionApi evictions(snapshot.objects);
+  const planning::ReleaseRules rules(snapshot, evictions);
+  const auto blocks = [&](const auto& budget) {
+    return budget->forbids_disruptions || rules.blocksPermanently(*budget);
+  };
   std::set<std::string> blocked;
+  std::set<std::string> blocked_pools;
   for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
-    if (!evictions.dryRun(*pod).refusal.empty()) blocked.insert(pod->spec.node_name.str());
+    if (snapshot::mobilityOf(*pod) == snapshot::Mobility::kStays ||
+        evictions.dryRun(*pod).refusal.empty())
+      continue;
+    const auto budgets = evictions.budgetsOf(*pod);
+    if (budgets.size() < 2 && std::ranges::none_of(budgets, blocks)) continue;
+    blocked.insert(pod->spec.node_name.str());
+    const auto node = snapshot.objects.find<kubeapi::Node>({}, pod->spec.node_name);
+    if (node != nullptr && conventions::isOfKarpenter(*node))
+      blocked_pools.emplace(conventions::poolOf(*node));
   }
-  // Setting the period replaces all nodes of a pool, which is not worth it while nothing blocks.
-  if (blocked.empty()) return;
+  // Setting the period replaces all nodes of a pool, which is worth it only if a budget always
+  // blocks a pod there.
+  std::vector<std::string> pools = input.pools_without_grace;
+  std::erase_if(pools, [&](const std::string& pool) { return !blocked_pools.contains(pool); });
 
-  if (!input.pools_without_grace.empty()) {
+  if (!pools.empty()) {
     CheckFinding finding{
         Severity::kNote, "karpenter",
         "these NodePools have no terminationGracePeriod, so Karpenter never upgrades a node on "
         "which a PodDisruptionBudget blocks a pod: " +
-            input::firstFewNames(input.pools_without_grace),
+            input::firstFewNames(pools),
         "set the period. That replaces the pool's nodes. When the period ends, Karpenter deletes "
         "the remaining pods, even those with a budget or do-not-disrupt"};
-    for (const std::string& pool : input.pools_without_grace)
+    for (const std::string& pool : pools)
       finding.commands.push_back(
           shell::kubectl("patch nodepool")
               .arg(pool)

@@ -14,6 +14,8 @@ namespace stowage::check {
 
 namespace {
 
+constexpr std::size_t kMaxErrorLength = 1000;
+
 std::string namespacedNameOf(const InstalledProgram& program) {
   return fmt::format("{}/{}", program.ns, program.name);
 }
@@ -42,6 +44,19 @@ void checkVersion(const CheckInput& input, const InstalledProgram& program,
                  fmt::format("{} has version {}, this plugin has {}", namespacedNameOf(program),
                              program.version, input.own_version),
                  "use the same version of both"});
+}
+
+void checkConfiguration(const CheckInput& input, const InstalledProgram& program,
+                        std::vector<CheckFinding>& out) {
+  if (program.config_error.empty()) return;
+  // A scheduler of another version may know other fields than this plugin does.
+  const bool is_certain = program.version.empty() || program.version == input.own_version;
+  out.push_back({is_certain ? Severity::kWrong : Severity::kNote, "configuration",
+                 fmt::format("{} {} its configuration, so its replicas cannot start again: {}",
+                             namespacedNameOf(program), is_certain ? "refuses" : "may refuse",
+                             base::oneLine(program.config_error, kMaxErrorLength)),
+                 "correct it before the next drain, or roll the release back. Running replicas "
+                 "keep their former configuration"});
 }
 
 void checkLeader(const CheckInput& input, const InstalledProgram& program,
@@ -191,6 +206,7 @@ void checkPrograms(const CheckInput& input, std::vector<CheckFinding>& out) {
     out.push_back({Severity::kNote, "leader", "no installation of Stowage's Helm chart was found",
                    "docs/start/install.md shows how to install it"});
   for (const InstalledProgram& program : input.programs) {
+    checkConfiguration(input, program, out);
     checkLeader(input, program, out);
     checkVersion(input, program, out);
     checkMinPodAge(program, out);

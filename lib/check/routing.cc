@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 
+#include "check/routing_risks.h"
 #include "check/rules.h"
 #include "conventions/opt_in.h"
 #include "explain/object_text.h"
@@ -17,7 +19,6 @@ namespace stowage::check {
 namespace {
 
 constexpr std::string_view kScheduleLabel = "stowage.dev/schedule";
-constexpr std::string_view kRoutedAnnotation = "stowage.dev/routed";
 constexpr const char* kTurnRoutingOn =
     "set scheduler.routing.enabled=true (docs/guides/routing.md)";
 
@@ -117,7 +118,7 @@ void checkStrandedPods(const CheckInput& input, const snapshot::ClusterObjects& 
   std::map<std::string, std::vector<std::string>> waiting;
   for (const auto& pod : objects.all<kubeapi::Pod>()) {
     if (pod->spec.node_name.empty() && !isDefaultScheduler(pod->spec.scheduler_name.view()) &&
-        pod->meta.annotations.find(kRoutedAnnotation) != nullptr)
+        conventions::wasRouted(*pod))
       waiting[pod->spec.scheduler_name.str()].push_back(explain::podName(*pod));
   }
   const std::vector<RoutingPolicy> policies = input.routing.value_or(RoutingState()).policies;
@@ -129,8 +130,33 @@ void checkStrandedPods(const CheckInput& input, const snapshot::ClusterObjects& 
                    fmt::format("routed pods wait for {}, which does not run: {}", scheduler,
                                input::firstFewNames(pods)),
                    "start that scheduler, or delete these pods if they have a controller: "
-                   "docs/guides/routing.md has the command"});
+                   "docs/guides/routing.md has the command. Do not delete pods that were restored "
+                   "from a backup, because the files of their volumes may be restored only into "
+                   "these pods"});
   }
+}
+
+void checkRisksOfRouting(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                         std::vector<CheckFinding>& out) {
+  if (input.routing->policies.empty()) return;
+  const RoutingRisks risks = routingRisksOf(input, snapshot, [&](const kubeapi::Namespace& ns) {
+    return std::ranges::any_of(input.routing->policies,
+                               [&](const RoutingPolicy& policy) { return selects(policy, ns); });
+  });
+  if (!risks.needed_at_start.empty()) {
+    shell::Command label = shell::kubectl("label namespace");
+    for (const auto& [ns, what] : risks.needed_at_start) label.arg(ns);
+    out.push_back({Severity::kNote,
+                   "routing",
+                   "these namespaces are routed, although " + risks.startText(),
+                   "keep their pods with kube-scheduler, so that they never wait for Stowage",
+                   {label.flag("stowage.dev/schedule=false --overwrite").text()}});
+  }
+  if (risks.has_hami)
+    out.push_back({Severity::kNote, "routing", kHamiRisk,
+                   "give the pods that request GPUs the label stowage.dev/schedule=false, or set "
+                   "scheduler.routing.enabled=false"});
+  std::ranges::copy(risks.notes("routing"), std::back_inserter(out));
 }
 
 }  // namespace
@@ -155,6 +181,7 @@ void checkRouting(const CheckInput& input, const snapshot::Snapshot& snapshot,
   for (const RoutingPolicy& policy : routing.policies)
     out.push_back(describePolicy(input, policy, snapshot.objects));
   checkLabelled(routing, snapshot.objects, out);
+  checkRisksOfRouting(input, snapshot, out);
   if (routing.policies.empty() && labelled.empty() && !schedulerIsDown(input, nullptr))
     out.push_back({Severity::kNote, "routing",
                    "routing is off: Stowage places only the pods that name it",

@@ -15,6 +15,9 @@ inline constexpr int kOldestServerMinor = 34;
 void checkPrograms(const CheckInput& input, std::vector<CheckFinding>& out);
 void checkRouting(const CheckInput& input, const snapshot::Snapshot& snapshot,
                   std::vector<CheckFinding>& out);
+void checkBackups(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
+void checkOwnBudgets(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                     std::vector<CheckFinding>& out);
 void checkProviders(const CheckInput& input, const snapshot::Snapshot& snapshot,
                     std::vector<CheckFinding>& out);
 // `input` is null if the snapshot was read from files.
@@ -45,6 +48,9 @@ using conventions::isDefaultScheduler;
 bool isOnGke(const snapshot::Snapshot& snapshot);
 // Returns whether the cluster has nodes, and GKE Autopilot manages all of them.
 bool isAutopilotCluster(const snapshot::Snapshot& snapshot);
+// Returns whether exactly one node can run such a pod, and no autoscaler would add another.
+bool fitsOnOnlyOneNode(const kubeapi::Pod& pod, const CheckInput& input,
+                       const snapshot::Snapshot& snapshot);
 // Returns whether the cluster shows a sign of AKS Automatic.
 bool mayRefuseOtherSchedulers(const CheckInput& input, const snapshot::Snapshot& snapshot);
 

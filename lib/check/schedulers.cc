@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "check/rules.h"
 #include "explain/object_text.h"
@@ -53,15 +54,21 @@ void checkMissingSchedulers(const snapshot::Snapshot& snapshot, std::vector<Chec
       continue;
     }
     const std::string near = explain::similarSchedulerName(traces, trace.name);
+    std::string next =
+        near.empty() ? "start that scheduler, or correct spec.schedulerName in the pods' template"
+                     : fmt::format("correct spec.schedulerName in the pods' template: {}?", near);
+    if (std::ranges::all_of(trace.untried,
+                            [](const auto& pod) { return conventions::wasRouted(*pod); }))
+      next =
+          "Stowage's routing gave them this name. Start Stowage, or restore their backup again "
+          "as docs/guides/routing.md#backups shows";
     out.push_back(
         {Severity::kWrong, "unknown-scheduler",
          fmt::format("{} the scheduler {}, and none of that name has ever reported about a pod: {}",
                      trace.untried.size() == 1 ? std::string("1 pod names")
                                                : fmt::format("{} pods name", trace.untried.size()),
                      trace.name.view(), firstFewPods(trace.untried)),
-         near.empty()
-             ? "start that scheduler, or correct spec.schedulerName in the pods' template"
-             : fmt::format("correct spec.schedulerName in the pods' template: {}?", near)});
+         std::move(next)});
   }
 }
 

@@ -4,12 +4,15 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <string>
 #include <utility>
 
 #include "check/helm_command.h"
+#include "check/routing_risks.h"
 #include "check/rules.h"
+#include "check/running_programs.h"
 #include "conventions/node_labels.h"
 #include "conventions/opt_in.h"
 #include "explain/workload.h"
@@ -37,6 +40,7 @@ class SetupAdvisor {
       adviseRouting();
       adviseRebalancer();
     }
+    adviseForOneNode();
   }
 
   [[nodiscard]] const std::vector<std::string>& values() const { return values_; }
@@ -77,10 +81,24 @@ class SetupAdvisor {
     return names;
   }
 
+  // A tool that only renders the chart, such as Argo CD, would get a new certificate each time.
+  void adviseCertificate() {
+    if (current_.component.empty() || !current_.release.empty()) return;
+    const bool has_cert_manager =
+        !namespacesRunning({"cert-manager-controller"}, snapshot_.objects).empty();
+    setUnless(!has_cert_manager, "scheduler.evictionWebhook.certManager=true");
+    if (has_cert_manager) return;
+    note("setup-certificate",
+         "without Helm, the chart cannot keep the certificate that it generates for the webhook",
+         "install cert-manager and also set scheduler.evictionWebhook.certManager=true, or use "
+         "your own certificate (docs/guides/gitops.md)");
+  }
+
   void adviseStartFirst() {
     features_.emplace_back("startFirst, the eviction webhook");
     setUnless(current_.start_first.enabled, "scheduler.config.startFirst.enabled=true");
     setUnless(current_.serves_webhook, "scheduler.evictionWebhook.enabled=true");
+    if (!current_.serves_webhook) adviseCertificate();
     if (current_.all_namespaces && current_.start_first.enabled && current_.serves_webhook) return;
     const std::set<std::string> names = replicasThatWouldRunTwice();
     if (names.empty()) return;
@@ -117,8 +135,15 @@ class SetupAdvisor {
   }
 
   void adviseRouting() {
+    if (input_.from_files && input_.server_minor < kFirstMinorWithRouting && !hasKarpenter()) {
+      note("setup-routing",
+           "the command omits routing, because the files do not show Kubernetes 1.36 or newer",
+           "without routing, Stowage places and moves only the pods that name it. If your API "
+           "server has that version, read docs/guides/routing.md");
+      return;
+    }
     if (!(input_.routing ? input_.routing->served
-                         : input_.server_minor >= kFirstMinorWithRouting)) {
+                         : input_.from_files || input_.server_minor >= kFirstMinorWithRouting)) {
       note("setup-routing",
            "the command omits routing, because the API server does not serve "
            "MutatingAdmissionPolicy, which is on by default from Kubernetes 1.36",
@@ -134,31 +159,63 @@ class SetupAdvisor {
       setUnless(!isRoutingOn(), "scheduler.routing.enabled=false");
       return;
     }
+    const RoutingRisks risks = routingRisksOf(input_, snapshot_, [&](const kubeapi::Namespace& ns) {
+      return conventions::namespaceOptsIn(conventions::routingLabel(), ns.meta, true) &&
+             std::ranges::count(excludedNamespaces(), ns.meta.name.view()) == 0;
+    });
+    if (!isRoutingOn() && risks.has_hami) {
+      note("setup-routing", std::string("the command omits routing, because ") + kHamiRisk,
+           "to pack the other pods, route only their namespaces (docs/guides/routing.md)");
+      return;
+    }
+    // docs/background/benchmarks-autoscalers.md shows a gain only beside Cluster Autoscaler.
+    if (!isRoutingOn() && hasKarpenter() && !current_.movesPods()) {
+      note("setup-routing",
+           "the command omits routing, because it made no clear difference beside Karpenter",
+           "routing is optional. If you want Stowage to place all pods too, read "
+           "docs/guides/routing.md");
+      return;
+    }
     features_.emplace_back("routing");
     setUnless(isRoutingOn(), "scheduler.routing.enabled=true");
+    // checkRouting() reports the risks of the namespaces that are already routed.
     if (isRoutingOn() && current_.all_namespaces) return;
     adviseDevices();
-    noteOtherSchedulers();
-    notePodWebhooks();
+    excludeNamespaces(risks);
+    std::ranges::copy(risks.notes("setup-routing"), std::back_inserter(notes_));
   }
 
-  // Warns about admission webhooks that new pods need. If the webhook's pod waits for Stowage while
-  // Stowage's pods wait for the webhook, neither recovers.
-  void notePodWebhooks() {
-    std::set<std::string> namespaces;
-    for (const std::string& name : input_.pod_webhook_namespaces) {
-      const auto ns = snapshot_.objects.find<kubeapi::Namespace>({}, name);
-      if (ns != nullptr &&
-          conventions::namespaceOptsIn(conventions::routingLabel(), ns->meta, true))
-        namespaces.insert(name);
+  // These are the namespaces that the chart never routes, and those of its current values.
+  [[nodiscard]] std::vector<std::string> excludedNamespaces() const {
+    if (isRoutingOn()) return current_.rebalancing->unrouted_namespaces;
+    return {"kube-system", current_.ns};
+  }
+
+  void excludeNamespaces(const RoutingRisks& risks) {
+    if (risks.needed_at_start.empty()) return;
+    // Helm replaces a list as a whole.
+    std::set<std::string> names;
+    for (const std::string& name : excludedNamespaces()) {
+      if (name != "kube-system" && name != current_.ns) names.insert(name);
     }
-    if (namespaces.empty()) return;
+    for (const auto& [name, what] : risks.needed_at_start) names.insert(name);
+    values_.push_back(
+        fmt::format("scheduler.routing.excludedNamespaces={{{}}}", fmt::join(names, ",")));
     note("setup-routing",
-         fmt::format("Stowage's own pods may be unable to start without the admission webhooks in "
-                     "these namespaces: {}",
-                     fmt::join(namespaces, ", ")),
-         "first label the namespaces with stowage.dev/schedule=false, so that the webhooks never "
-         "wait for Stowage");
+         "the command does not route some namespaces, because " + risks.startText(),
+         "if Stowage's pods need anything else to start, add its namespace to the list");
+  }
+
+  void adviseForOneNode() {
+    kubeapi::Pod pod;
+    pod.spec.tolerations = {
+        {"CriticalAddonsOnly", kubeapi::TolerationOperator::kExists, {}, {}, {}}};
+    // checkOwnBudgets() advises an existing installation.
+    if (!current_.component.empty() || !fitsOnOnlyOneNode(pod, input_, snapshot_)) return;
+    values_.emplace_back("scheduler.replicaCount=1,operator.replicaCount=1");
+    note("setup-replicas",
+         "the command installs one replica of each program, because only one node can run them",
+         "two replicas would block its drain. If you add nodes, raise both counts to 2");
   }
 
   // The routing policy cannot see that a DeviceClass serves a request such as nvidia.com/gpu, so it
@@ -174,35 +231,16 @@ class SetupAdvisor {
          "read the limits in docs/guides/devices.md");
   }
 
-  // Mutating webhooks run after the routing policy, and some skip a pod that no longer names
-  // default-scheduler.
-  void noteOtherSchedulers() {
-    std::set<std::string> namespaces;
-    for (const kubeapi::PodPtr& pod : snapshot_.objects.all<kubeapi::Pod>()) {
-      const std::string_view name = pod->spec.scheduler_name.view();
-      if (isDefaultScheduler(name) || name == config::kDefaultSchedulerName ||
-          std::ranges::count(current_.profiles, name) > 0)
-        continue;
-      const auto ns = snapshot_.objects.find<kubeapi::Namespace>({}, pod->meta.ns);
-      if (ns != nullptr &&
-          conventions::namespaceOptsIn(conventions::routingLabel(), ns->meta, true))
-        namespaces.insert(pod->meta.ns.str());
-    }
-    if (namespaces.empty()) return;
-    note("setup-routing",
-         fmt::format("pods use a third scheduler in these namespaces: {}",
-                     fmt::join(namespaces, ", ")),
-         "if a webhook sets their schedulerName, first label the namespaces with "
-         "stowage.dev/schedule=false");
+  [[nodiscard]] bool hasKarpenter() const {
+    return !input_.movers.consolidating_pools.empty() || !input_.movers.when_empty_pools.empty() ||
+           std::ranges::any_of(snapshot_.objects.all<kubeapi::Node>(),
+                               [](const auto& node) { return conventions::isOfKarpenter(*node); });
   }
 
   // Returns "" if nothing else moves pods.
   [[nodiscard]] std::string whyNoRebalancer() const {
     const PodMovers& movers = input_.movers;
-    if (!movers.consolidating_pools.empty() || !movers.when_empty_pools.empty() ||
-        std::ranges::any_of(snapshot_.objects.all<kubeapi::Node>(),
-                            [](const auto& node) { return conventions::isOfKarpenter(*node); }))
-      return "Karpenter can consolidate nodes itself";
+    if (hasKarpenter()) return "Karpenter can consolidate nodes itself";
     if (movers.cluster_autoscaler) return "Cluster Autoscaler consolidates nodes itself";
     if (movers.autoscaler_unread) return "it could not be read whether Cluster Autoscaler runs";
     if (!movers.descheduler.empty()) return "the descheduler also moves pods";
@@ -239,7 +277,8 @@ class SetupAdvisor {
 
 std::vector<CheckFinding> adviseSetup(const CheckInput& input, const snapshot::Snapshot& snapshot,
                                       bool overrides_context) {
-  if (input.programs_unread || (input.server_minor > 0 && input.server_minor < kOldestServerMinor))
+  if (input.programs_unread) return {};
+  if (!input.from_files && input.server_minor > 0 && input.server_minor < kOldestServerMinor)
     return {};
   // Packing saves nothing on Autopilot, and it is unknown whether routed pods are admitted there.
   if (isAutopilotCluster(snapshot)) return {};
@@ -254,8 +293,7 @@ std::vector<CheckFinding> adviseSetup(const CheckInput& input, const snapshot::S
   const InstalledProgram nothing;
   const SetupAdvisor advisor(input, snapshot, installed != nullptr ? *installed : nothing);
   if (advisor.values().empty()) return {};
-  const HelmCommand command =
-      helmCommandFor(installed, input.own_version, advisor.values(), overrides_context);
+  const HelmCommand command = helmCommandFor(installed, input, advisor.values(), overrides_context);
   std::vector<CheckFinding> findings = advisor.notes();
   findings.push_back(
       {Severity::kNote, "setup",

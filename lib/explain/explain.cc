@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "conventions/scheduler_names.h"
 #include "explain/bound_pods.h"
 #include "explain/details.h"
 #include "explain/devices.h"
@@ -303,6 +304,26 @@ void explainAllocationOff(const ClusterFacts& facts, const Pod& pod, Explanation
   }
 }
 
+// No manifest names Stowage for such a pod, so its owner may not know why it has this scheduler.
+void explainRouting(const Pod& pod, Explanation& out) {
+  if (!conventions::wasRouted(pod)) return;
+  const auto requests_device = [](const kubeapi::Container& container) {
+    return std::ranges::any_of(container.requests, [](const auto& request) {
+      return request.first.view().find('/') != std::string_view::npos;
+    });
+  };
+  if (out.outcome == Outcome::kNoScheduler) {
+    out.notes.emplace_back(
+        "Stowage's routing gave the pod this scheduler. If the pod was restored from a backup, do "
+        "not delete it: see docs/guides/routing.md#backups.");
+  } else if (out.outcome == Outcome::kFitsNowhere &&
+             std::ranges::any_of(pod.spec.containers, requests_device)) {
+    out.notes.emplace_back(
+        "The pod was routed to Stowage. If its devices need kube-scheduler or a scheduler such as "
+        "HAMi's, give its template the label stowage.dev/schedule=false.");
+  }
+}
+
 // Names the simulated scheduler if it may differ from the pod's own. Otherwise returns "".
 std::string judgedBy(const snapshot::Snapshot& snapshot, std::string_view scheduler, bool as_kube) {
   constexpr std::string_view kUpstream = "default-scheduler";
@@ -356,6 +377,7 @@ Explanation explain(simulation::VirtualCluster& cluster, const ClusterFacts& fac
     explainOtherSchedulers(*pod, out);
     explainMissingScheduler(facts, *pod, options, out);
     explainAllocationOff(facts, *pod, out);
+    explainRouting(*pod, out);
   }
   return out;
 }

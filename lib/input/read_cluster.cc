@@ -107,6 +107,17 @@ void countReadyPods(const ObjectText& object, ReadReport& report) {
                    [fmt::format("{}/{}", object.kind, textMember(meta, "name"))] = *ready;
 }
 
+void noteControlPlaneSigns(const ObjectText& object, snapshot::ControlPlaneSigns& signs) {
+  if (object.kind.ends_with("WebhookConfiguration") && !nestedTooDeep(object.json))
+    signs.webhook_configurations.emplace_back(object.json);
+  if (object.kind != "Node") return;
+  const std::string version =
+      textMember(jsonMember(jsonMember(object.json, "status"), "nodeInfo"), "kubeletVersion");
+  if (!version.starts_with("v1.")) return;
+  const auto minor = base::parseNumber<int>(version.substr(3, version.find('.', 3) - 3));
+  signs.newest_kubelet_minor = std::max(signs.newest_kubelet_minor, minor.value_or(0));
+}
+
 std::string placeOfObject(const ObjectText& object, const std::string& name) {
   return object.line == 0 ? name : fmt::format("{}:{}", name, object.line);
 }
@@ -188,11 +199,13 @@ void ClusterReader::take(const ObjectText& found, const std::string& name) {
     if (isVital(known)) vital_files_.insert(name);
     countReadyPods(object, report_);
     if (decode(object, name)) {
+      noteControlPlaneSigns(object, report_.control_plane_signs);
       decodeController(object, name);
       return;
     }
   }
   if (decodeController(object, name)) return;
+  noteControlPlaneSigns(object, report_.control_plane_signs);
   if (other_ && other_(object)) return;
   if (object.kind.empty()) reportWithoutKind(object, name);
   ++report_.ignored[object.kind.empty() ? "(without a kind)" : base::oneLine(object.kind, 100)];
@@ -351,7 +364,7 @@ base::Status readSnapshot(const std::vector<std::string>& paths, snapshot::Snaps
   std::ranges::transform(paths, names.begin(), nameOfFile);
   snapshot.input = {firstFewNames(names), missingInput(snapshot.objects, reader.report(), origin),
                     unreadDeviceResources(snapshot.objects, reader.report(), origin),
-                    reader.report().full_node_signs};
+                    reader.report().full_node_signs, reader.report().control_plane_signs};
   return {};
 }
 

@@ -36,12 +36,19 @@ struct FullNodeSigns {
   std::set<std::string> throttling_nodes;       // their kubelets have refused image pulls
 };
 
+// What saved files show about the control plane. `check` asks a live API server instead.
+struct ControlPlaneSigns {
+  int newest_kubelet_minor = 0;  // It is 36 for Kubernetes 1.36. The API server is no older.
+  std::vector<std::string> webhook_configurations;  // These are JSON texts.
+};
+
 struct InputReport {
   std::string source;  // "context prod", "cluster.json"
   std::vector<MissingInput> missing;
   // Resources of resource.k8s.io, as plurals, of which the cluster may have more than was read.
   std::set<std::string> unread = {};
   FullNodeSigns full_node_signs = {};
+  ControlPlaneSigns control_plane_signs = {};
 };
 
 }  // namespace stowage::snapshot

@@ -103,6 +103,7 @@ build_stage() {
     --build-arg "CREATED=$(date --utc --date="@$SOURCE_DATE_EPOCH" +%Y-%m-%dT%H:%M:%SZ)"
     --build-arg "SOURCE_DATE_EPOCH=$SOURCE_DATE_EPOCH"
   )
+  [[ -z ${STOWAGE_PUBLISHED_AT:-} ]] || arguments+=(--build-arg "STOWAGE_PUBLISHED_AT=$STOWAGE_PUBLISHED_AT")
   [[ $arch == "$own" ]] || arguments+=(--build-arg "CROSS=$arch")
   [[ -z ${RELEASE_FLAGS:-} ]] || arguments+=(--build-arg "RELEASE_FLAGS=$RELEASE_FLAGS")
   [[ -z ${JOBS:-} ]] || arguments+=(--build-arg "JOBS=$JOBS")

@@ -31,6 +31,12 @@ helm install stowage oci://$REGISTRY/charts/stowage --version $version --namespa
 kubectl krew install --manifest-url=$DOWNLOAD_URL/krew.yaml
 \`\`\`
 
+The plugin is built for Linux. On macOS or Windows, [save your cluster]($home/blob/v$version/docs/guides/simulate.md) in a file, and run the plugin from the image:
+
+\`\`\`sh
+docker run --rm -i --network=none --entrypoint kubectl-stowage $REGISTRY/stowage:$version check --from - <cluster.json
+\`\`\`
+
 The image is \`$(<build/publish/IMAGE)\`.
 NOTES
 release() { GH_TOKEN=$token gh release "$1" "v$version" --repo "$GITHUB_REPOSITORY" "${@:2}"; }

@@ -70,6 +70,8 @@ trap 'rm -rf "$work"' EXIT
 digest_of "$image" >/dev/null
 
 rm -rf build/publish
+# The plugin prints Helm commands with this registry, because its users have no clone.
+export STOWAGE_PUBLISHED_AT=$REGISTRY
 # shellcheck disable=SC2086  # one word for each target
 OUT=$work/files scripts/package/build.sh ${TARGETS:-}
 build_images

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "check/check.h"
+#include "check/file_input.h"
 #include "check/setup_advice.h"
 #include "cmd/kubectl-stowage/check/check_reader.h"
 #include "cmd/kubectl-stowage/cluster_flags.h"
@@ -24,10 +25,10 @@ CommandText CheckCommand::text() const {
   return {
       "check", "find what is wrong with the schedulers of a cluster",
       "  kubectl stowage check                       # the cluster of the current context\n"
-      "  kubectl stowage check --from cluster.json   # only the pods and nodes of a file\n"
+      "  kubectl stowage check --from cluster.json   # a saved cluster\n"
       "Each finding is rated good, note or wrong, and says what to do next. The command changes\n"
       "nothing in the cluster. It reports:\n"
-      "  - the health of the Stowage components that the Helm chart has installed\n"
+      "  - the health and the configuration of the Stowage components that the chart installs\n"
       "  - pods whose scheduler does not exist, and schedulers that share a name\n"
       "  - nodes that are not ready, overcommitted or shared by several schedulers\n"
       "  - which namespaces are routed to Stowage\n"
@@ -38,7 +39,8 @@ CommandText CheckCommand::text() const {
       "  - pods that kubelets rejected, and workloads that Stowage cannot preempt reliably\n"
       "  - pods that lack room on their only node, and replicas that all share one node\n"
       "  - DaemonSets that could not roll out, and nodes that throttle image pulls\n"
-      "On a live cluster, it ends with the helm command that turns Stowage on everywhere.\n"
+      "  - what a restore from a backup needs, and budgets that block the only node\n"
+      "It ends with the helm command for the smallest set-up that suits your cluster.\n"
       "Exit codes: 0 no problem was found; 1 a problem was found; 2 the check could not run."};
 }
 
@@ -52,13 +54,17 @@ void CheckCommand::addFlags(CLI::App& app) {
 
 int CheckCommand::run(Session& session) {
   input_.wantFailedPods();
-  if (!input_.fromFiles()) input_.wantControllers();
+  input_.wantControllers();
   auto snapshot = input_.load(session);
   if (!snapshot) return Session::complain(snapshot.error().message(), 2);
   std::vector<check::CheckFinding> findings;
   std::vector<check::CheckFinding> advice;
   if (input_.fromFiles()) {
     findings = check::checkObjects(*snapshot);
+    const check::CheckInput files = check::inputFromFiles(*snapshot);
+    for (const std::string& text : files.unread)
+      findings.push_back({check::Severity::kNote, "not-checked", text, ""});
+    advice = check::adviseSetup(files, *snapshot);
   } else {
     const auto api = session.connect();
     if (!api) return Session::complain(api.error().message(), 2);

@@ -90,6 +90,7 @@ check::CheckInput CheckReader::read(base::WallTime local_time,
   input_ = {};
   input_.now = readServerTime().value_or(local_time);
   input_.own_version = base::version();
+  input_.published_at = base::publishedAt();
   readVersion();
   readPrograms();
   readCrd();
@@ -142,6 +143,9 @@ void CheckReader::readPrograms() {
     program.release = textAt(item, "/metadata/annotations/meta.helm.sh~1release-name");
     program.release_namespace =
         textAt(item, "/metadata/annotations/meta.helm.sh~1release-namespace");
+    program.is_managed_by_flux =
+        !textAt(item, "/metadata/labels/helm.toolkit.fluxcd.io~1name").empty();
+    program.image = textAt(item, "/spec/template/spec/containers/0/image");
     readLease(program);
     if (program.component == "scheduler") readPermissions(program, item);
     input_.programs.push_back(std::move(program));
@@ -172,6 +176,9 @@ void CheckReader::readPermissions(check::InstalledProgram& program, const Json& 
     program.all_namespaces = config->all_namespaces;
     program.has_own_config = mountedConfigName(deployment) != program.name;
     for (const auto& profile : config->profiles) program.profiles.push_back(profile.scheduler_name);
+  } else if (config.error().code() == base::Code::kInvalidArgument &&
+             !mountedConfigName(deployment).empty()) {
+    program.config_error = config.error().message();
   }
   if (config && config->rebalancing.mode == config::RebalancingMode::kEnabled) {
     if (const auto history = storedHistory(api_, *config)) {
@@ -197,7 +204,7 @@ void CheckReader::readPermissions(check::InstalledProgram& program, const Json& 
                                  need.value, isAllowedBy(*answer), need.configured,
                                  need.consequence});
   }
-  if (!config)
+  if (!config && program.config_error.empty())
     input_.unread.push_back(
         fmt::format("the permissions of {} for rebalancing and hotNodes could not be checked: {}",
                     found.program, config.error().message()));

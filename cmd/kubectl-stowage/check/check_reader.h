@@ -42,10 +42,4 @@ class CheckReader {
   check::CheckInput input_;
 };
 
-// Returns whether the name of a container image shows that it contains the program.
-bool isImageOf(std::string_view image, std::string_view program);
-// Returns the namespaces of the webhooks without which no pod can be created or bound. `list` is a
-// JSON list of webhook configurations.
-std::vector<std::string> namespacesOfPodWebhooks(const std::string& list);
-
 }  // namespace stowage::kubectl

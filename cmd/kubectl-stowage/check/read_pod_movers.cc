@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "base/parse_number.h"
+#include "check/running_programs.h"
 #include "cmd/kubectl-stowage/check/check_reader.h"
 #include "cmd/kubectl-stowage/cluster_input.h"
 #include "cmd/kubectl-stowage/json_fields.h"
@@ -11,17 +12,6 @@
 
 namespace stowage::kubectl {
 namespace {
-
-// Returns the first pod that runs the program permanently, or null.
-kubeapi::PodPtr podRunning(std::string_view program, const snapshot::ClusterObjects& objects) {
-  for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
-    if (!snapshot::isActive(*pod) || snapshot::isControlledBy(*pod, "Job")) continue;
-    for (const kubeapi::Container& container : pod->spec.containers) {
-      if (isImageOf(container.image, program)) return pod;
-    }
-  }
-  return nullptr;
-}
 
 // Reads the pod again, because kubeapi::Pod omits the containers' arguments. If that fails, the
 // result is empty, so callers assume the program's defaults.
@@ -54,16 +44,6 @@ void noteConsolidation(const nlohmann::json& pool, check::PodMovers& movers) {
 }
 
 }  // namespace
-
-// Mirrors change the registry, vendors add a prefix, and some builds add their architecture.
-bool isImageOf(std::string_view image, std::string_view program) {
-  std::string_view name = image.substr(image.rfind('/') + 1);
-  name = name.substr(0, name.find_first_of(":@"));
-  for (const std::string_view architecture : {"-amd64", "-arm64", "-s390x", "-ppc64le"}) {
-    if (name.ends_with(architecture)) name.remove_suffix(architecture.size());
-  }
-  return name == program || name.ends_with("-" + std::string(program));
-}
 
 void CheckReader::readKarpenter(const snapshot::ClusterObjects& objects) {
   const bool starts_first = std::ranges::any_of(
@@ -101,7 +81,7 @@ void CheckReader::readKarpenter(const snapshot::ClusterObjects& objects) {
 
 // GKE and AKS run Cluster Autoscaler outside the cluster, so only its status shows it there.
 void CheckReader::readClusterAutoscaler(const snapshot::ClusterObjects& objects) {
-  if (const kubeapi::PodPtr pod = podRunning("cluster-autoscaler", objects)) {
+  if (const kubeapi::PodPtr pod = check::podRunning("cluster-autoscaler", objects)) {
     const nlohmann::json spec = fullSpecOf(api_, *pod);
     const auto threshold = containerFlag(spec, "--scale-down-utilization-threshold");
     input_.movers.cluster_autoscaler = containerFlag(spec, "--scale-down-enabled") != "false" &&
@@ -123,7 +103,8 @@ void CheckReader::readDescheduler(const snapshot::ClusterObjects& objects) {
   const auto evicts = [](const nlohmann::json& spec) {
     return containerFlag(spec, "--dry-run") != "true";
   };
-  if (const auto pod = podRunning("descheduler", objects); pod && evicts(fullSpecOf(api_, *pod))) {
+  if (const auto pod = check::podRunning("descheduler", objects);
+      pod && evicts(fullSpecOf(api_, *pod))) {
     input_.movers.descheduler = snapshot::workloadNameOf(*pod);
     return;
   }
@@ -134,7 +115,7 @@ void CheckReader::readDescheduler(const snapshot::ClusterObjects& objects) {
     const nlohmann::json& spec = fieldAt(job, "/spec/jobTemplate/spec/template/spec");
     if (fieldAt(job, "/spec/suspend") == true || !evicts(spec)) continue;
     for (const nlohmann::json& container : listAt(spec, "/containers")) {
-      if (!isImageOf(textAt(container, "/image"), "descheduler")) continue;
+      if (!check::isImageOf(textAt(container, "/image"), "descheduler")) continue;
       input_.movers.descheduler =
           "CronJob " + textAt(job, "/metadata/namespace") + "/" + textAt(job, "/metadata/name");
     }

@@ -6,6 +6,7 @@
 #include <ctime>
 #include <iterator>
 
+#include "check/routing_risks.h"
 #include "cmd/kubectl-stowage/check/check_reader.h"
 #include "cmd/kubectl-stowage/json_fields.h"
 #include "cmd/kubectl-stowage/rebalance/webhook_probe.h"
@@ -45,31 +46,7 @@ std::vector<check::WebhookConfiguration> evictionWebhooksIn(const std::string& l
   return found;
 }
 
-bool interceptsNewPods(const nlohmann::json& rule) {
-  const auto has = [&](const char* field, const char* value) {
-    const nlohmann::json list = listAt(rule, field);
-    return std::any_of(list.begin(), list.end(), [&](const nlohmann::json& each) {
-      return each == value || each == "*" || each == "*/*";
-    });
-  };
-  return has("/operations", "CREATE") && has("/apiGroups", "") &&
-         (has("/resources", "pods") || has("/resources", "pods/binding"));
-}
-
 }  // namespace
-
-std::vector<std::string> namespacesOfPodWebhooks(const std::string& list) {
-  std::vector<std::string> namespaces;
-  for (const nlohmann::json& item : listAt(parsedJson(list), "/items")) {
-    for (const nlohmann::json& webhook : listAt(item, "/webhooks")) {
-      const nlohmann::json rules = listAt(webhook, "/rules");
-      if (textAt(webhook, "/failurePolicy") != "Ignore" &&
-          std::any_of(rules.begin(), rules.end(), interceptsNewPods))
-        namespaces.push_back(textAt(webhook, "/clientConfig/service/namespace"));
-    }
-  }
-  return namespaces;
-}
 
 void CheckReader::readWebhook(const snapshot::ClusterObjects& objects) {
   const auto server =
@@ -83,9 +60,12 @@ void CheckReader::readWebhook(const snapshot::ClusterObjects& objects) {
       api_.get(k8sclient::resourcePath(
                    {"admissionregistration.k8s.io", "v1", "mutatingwebhookconfigurations"}, ""),
                {}, {});
-  for (const std::string& text : {list.value_or(""), mutating.value_or("")})
-    std::ranges::copy(namespacesOfPodWebhooks(text),
-                      std::back_inserter(input_.pod_webhook_namespaces));
+  input_.pod_webhooks_unread = !list || !mutating;
+  for (const std::string& text : {list.value_or(""), mutating.value_or("")}) {
+    for (const nlohmann::json& item : listAt(parsedJson(text), "/items"))
+      std::ranges::copy(check::namespacesOfPodWebhooks(item.dump()),
+                        std::back_inserter(input_.pod_webhook_namespaces));
+  }
   if (list) {
     input_.webhooks = evictionWebhooksIn(*list);
   } else if (is_served) {

@@ -48,10 +48,12 @@ struct ReadReport {
   std::vector<std::string> foreign_files;
   std::vector<ListRead> lists;
   bool insights_archive = false;
+  bool must_gather = false;
 
   // By namespace and "kind/name": the ready pods that a controller or a budget counts.
   std::map<std::string, std::map<std::string, std::size_t>> ready_pods;
   snapshot::FullNodeSigns full_node_signs;
+  snapshot::ControlPlaneSigns control_plane_signs;
 
   Refusals refusals;
 };

@@ -8,6 +8,7 @@ import contextlib
 import json
 import os
 import pathlib
+import re
 import shlex
 import subprocess
 import sys
@@ -76,10 +77,23 @@ class OwnPods(ChartTest):
             for program in ("scheduler", "operator")
         ]
 
+    def check_that_the_only_node_can_be_drained(self):
+        with self.assertRaisesRegex(AssertionError, "disruption budget"):
+            self.plane.kubectl("drain", "n0", "--timeout=8s")
+        plugin = BUILD / "cmd/kubectl-stowage/kubectl-stowage"
+        advice = chart.command(plugin, "check", "--kubeconfig", self.plane.kubeconfig, check=False).stdout
+        value = re.search(r"set (\S+replicaCount=1)", advice)[1]
+        for each in value.split(","):
+            self.assertIn(each, self.helm("get", "notes", "stowage"))
+        self.helm("upgrade", "stowage", chart.CHART, "--reset-then-reuse-values", "--set", value)
+        self.plane.kubectl("drain", "n0", "--timeout=120s")
+        self.plane.kubectl("uncordon", "n0")
+
     def test_they_join_system_pods_and_stay_apart(self):
         self.add_node("control-plane", [{"key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"}])
         self.add_node("n0")
         self.assertEqual(self.roll_out(), [{"n0"}] * 2, "one usable node is enough")
+        self.check_that_the_only_node_can_be_drained()
 
         for number in range(1, 8):
             self.add_node(f"n{number}")
@@ -112,11 +126,12 @@ class AllNamespaces(ChartTest):
         super().setUpClass()
         for name, value in PRIORITIES.items():
             cls.plane.kubectl("create", "priorityclass", name, f"--value={value}")
-        cls.add_node("system")
+        for name in ("system", "second"):
+            cls.add_node(name)
         (cls.command,) = cls.check()["setup"]["commands"]
         run(cls.helm_path, *shlex.split(cls.command)[1:])
         # Scenarios need the cluster's nodes to themselves. No controller here deletes the pods of a missing node.
-        cls.api.must("DELETE", "/api/v1/nodes/system")
+        cls.api.must("DELETE", "/api/v1/nodes")
         cls.start_scheduler()
         wait_for("the policy routes pods", lambda: cls.is_routed("default"))
 

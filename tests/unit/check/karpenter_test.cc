@@ -5,18 +5,24 @@ namespace stowage::check {
 
 namespace {
 
-TEST_F(CheckTest, PatchesEachPoolWithoutAGracePeriodOnceABudgetBlocksAPod) {
+TEST_F(CheckTest, PatchesOnlyThePoolsInWhichABudgetAlwaysBlocksAPod) {
   input_.pools_without_grace = {"a", "b;c"};
+  objects_.put(makeNode("n1").label("karpenter.sh/nodepool", "b;c").build());
   objects_.put(makePod("web").node("n1").build());
   EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("terminationGracePeriod")));
   auto budget = std::make_shared<kubeapi::PodDisruptionBudget>();
   budget->meta.ns = "default";
   budget->meta.name = budget->meta.uid = "all";
   budget->selector = kubeapi::LabelSelector{};
+  budget->expected_pods = 3;
+  budget->current_healthy = budget->desired_healthy = 2;
+  objects_.put(std::make_shared<const kubeapi::PodDisruptionBudget>(*budget));
+  EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("terminationGracePeriod")))
+      << "one of its pods is starting";
+  budget->current_healthy = budget->desired_healthy = 3;
   objects_.put(std::shared_ptr<const kubeapi::PodDisruptionBudget>(budget));
-  EXPECT_THAT(run().front().commands,
-              ::testing::ElementsAre(HasSubstr("nodepool a --type=merge -p '{"),
-                                     HasSubstr("nodepool 'b;c' ")));
+  EXPECT_THAT(checkText(run()), HasSubstr("nodepool 'b;c' --type=merge -p '{"));
+  EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("nodepool a")));
 }
 
 TEST_F(CheckTest, IgnoresADriftedNodeOnWhichNoBudgetBlocksAPod) {

@@ -62,6 +62,13 @@ TEST_F(CheckTest, WhatCouldNotBeReadIsNotWrong) {
   EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("no installation of Stowage")));
 }
 
+TEST_F(CheckTest, ARefusedConfigurationIsWrongUnlessTheVersionsDiffer) {
+  input_.programs[0].config_error = "podMaxBackoffSeconds: is 1";
+  EXPECT_THAT(textsOf(run()).front(), ::testing::MatchesRegex("wrong: .*podMaxBackoffSeconds.*"));
+  input_.programs[0].version = "9.0.0";
+  EXPECT_FALSE(anyWrong(run()));
+}
+
 }  // namespace
 
 }  // namespace stowage::check

@@ -108,5 +108,14 @@ TEST_F(CheckRoutingTest, ConcludesNothingFromWhatWasNotRead) {
             "note   routing to stowage-scheduler is on; the namespaces could not be read\n");
 }
 
+TEST_F(CheckRoutingTest, WarnsOfRoutedNamespacesThatStowageNeedsToStart) {
+  input_.pod_webhook_namespaces = {"guard", "home"};
+  label("guard");
+  label("home");
+  EXPECT_THAT(text(), HasSubstr("label namespace guard stowage.dev/schedule=false --overwrite"));
+  label("guard", "false");
+  EXPECT_THAT(text(), Not(HasSubstr("guard")));
+}
+
 }  // namespace
 }  // namespace stowage::check

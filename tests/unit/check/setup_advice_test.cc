@@ -3,6 +3,9 @@
 
 #include <gmock/gmock.h>
 
+#include "check/file_input.h"
+#include "check/routing_risks.h"
+#include "check/running_programs.h"
 #include "input/read_cluster.h"
 #include "shell/terminal.h"
 
@@ -36,6 +39,11 @@ class SetupAdvice : public ::testing::Test {
         "}, ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, controller: true, name: " +
         name + "-h, uid: " + name + "}], name: " + name;
     for (int i = 0; i < replicas; ++i) add(pod + std::to_string(i).append("}}"));
+  }
+  void runImage(const std::string& ns, const std::string& image) {
+    add("{kind: Namespace, metadata: {name: " + ns + "}}");
+    add("{kind: Pod, metadata: {name: p, namespace: " + ns +
+        "}, spec: {containers: [{name: c, image: '" + image + "'}]}}");
   }
   InstalledProgram& install() {
     InstalledProgram& program = given.programs.emplace_back();
@@ -114,6 +122,7 @@ TEST_F(SetupAdvice, UpgradesTheInstalledReleaseUntilNothingIsMissing) {
   EXPECT_THAT(advice(),
               AllOf(HasSubstr("upgrade mine charts/stowage --namespace home --reset-then"),
                     Not(HasSubstr("TAG"))));
+  given.own_version = "0.2.0";
   program.version = "0.1.0";
   EXPECT_THAT(advice(), HasSubstr("image.tag=TAG"));
   program.all_namespaces = program.serves_webhook = program.start_first.enabled = true;
@@ -140,10 +149,102 @@ TEST_F(SetupAdvice, PrintsNoCommandThatCouldChangeSomethingElse) {
   EXPECT_THAT(advice(), only_values);
 }
 
-TEST_F(SetupAdvice, NamesTheWebhooksThatNewPodsNeed) {
-  EXPECT_THAT(advice(), Not(HasSubstr("shop")));
-  given.pod_webhook_namespaces = {"shop"};
-  EXPECT_THAT(advice(), HasSubstr("shop"));
+TEST_F(SetupAdvice, NamesRoutingAsAnOptionBesideKarpenter) {
+  const auto routes = HasSubstr("routing.enabled=true");
+  given.movers = {.cluster_autoscaler = true};
+  EXPECT_THAT(advice(), routes);
+  given.movers = {.consolidating_pools = {"a"}};
+  EXPECT_THAT(advice(), AllOf(Not(routes), HasSubstr("routing is optional")));
+  install().rebalancing->routed_to = "stowage-scheduler";
+  EXPECT_THAT(advice(), Not(HasSubstr("routing.enabled"))) << "the user has chosen it";
+}
+
+TEST_F(SetupAdvice, OmitsRoutingBesideHami) {
+  runImage("gpu", "projecthami/hami:v2.6.0");
+  EXPECT_THAT(advice(), AllOf(Not(HasSubstr("routing.enabled=true")), HasSubstr("HAMi")));
+}
+
+TEST_F(SetupAdvice, ExcludesTheNamespacesThatStowageNeedsToStart) {
+  runImage("edge", "registry.k8s.io/ingress-nginx/controller:v1@sha256:0");
+  runImage("kafka", "confluentinc/cp-schema-registry:7");
+  EXPECT_THAT(advice(), Not(HasSubstr("excludedNamespaces")));
+  given.pod_webhook_namespaces = {"shop", "kube-system"};
+  runImage("images", "localhost:5000/registry:2");
+  EXPECT_THAT(advice(), HasSubstr("excludedNamespaces={edge,images,shop}'"));
+  config::RebalancingConfig& settings = *install().rebalancing;
+  settings.routed_to = "stowage-scheduler";
+  settings.unrouted_namespaces = {"kube-system", "mine", "shop"};
+  EXPECT_THAT(advice(), HasSubstr("excludedNamespaces={edge,images,mine,shop}'"));
+}
+
+TEST_F(SetupAdvice, UsesThePublishedChartAndNeverDowngrades) {
+  given.own_version = "0.9.0";
+  given.published_at = "example.test/team";
+  EXPECT_THAT(advice(), AllOf(HasSubstr("oci://example.test/team/charts/stowage --version 0.9.0"),
+                              Not(HasSubstr("image."))));
+  InstalledProgram& program = install();
+  program.image = "example.test/team/stowage:0.8.0";
+  program.version = "0.8.0";
+  EXPECT_THAT(advice(), AllOf(HasSubstr("--version 0.9.0"), HasSubstr("image.tag=,")));
+  program.version = "0.10.0";
+  EXPECT_THAT(advice(), AllOf(HasSubstr("--version 0.10.0"), Not(HasSubstr("image."))));
+  given.published_at.clear();
+  EXPECT_THAT(advice(), AllOf(HasSubstr("clone of Stowage 0.10.0"), Not(HasSubstr("image."))));
+  program.is_managed_by_flux = true;
+  EXPECT_THAT(advice(), Not(HasSubstr("helm upgrade")));
+}
+
+TEST_F(SetupAdvice, ARenderedInstallationGetsACertificateThatLasts) {
+  install().release.clear();
+  EXPECT_THAT(advice(), HasSubstr("install cert-manager"));
+  runImage("cert-manager", "quay.io/jetstack/cert-manager-controller:v1");
+  EXPECT_THAT(advice(), AllOf(HasSubstr("certManager=true"), Not(HasSubstr("install cert"))));
+}
+
+TEST_F(SetupAdvice, InstallsSingleReplicasIfOnlyOneNodeCanRunThem) {
+  add("{kind: Node, metadata: {name: a}}");
+  add("{kind: Node, metadata: {name: b}, spec: {taints: [{key: gpu, effect: NoSchedule}]}}");
+  EXPECT_THAT(advice(), HasSubstr("scheduler.replicaCount=1,operator.replicaCount=1"));
+  add("{kind: Node, metadata: {name: c}, spec: {taints: [{key: node.kubernetes.io/unschedulable, "
+      "effect: NoSchedule}]}}");
+  EXPECT_THAT(advice(), Not(HasSubstr("replicaCount")));
+}
+
+TEST_F(SetupAdvice, SaysWhatFilesDoNotShow) {
+  given = inputFromFiles(cluster);
+  EXPECT_THAT(advice(), AllOf(HasSubstr("helm upgrade"), HasSubstr("do not show Kubernetes 1.36")));
+  cluster.input.control_plane_signs.newest_kubelet_minor = 36;
+  given = inputFromFiles(cluster);
+  EXPECT_THAT(advice(), AllOf(HasSubstr("routing.enabled=true"), HasSubstr("were not checked")));
+  add("{kind: Pod, spec: {containers: [{name: c}]}, metadata: {name: own, labels: "
+      "{app.kubernetes.io/part-of: stowage, app.kubernetes.io/component: scheduler}}}");
+  given = inputFromFiles(cluster);
+  EXPECT_EQ(advice(), "");
+  EXPECT_THAT(given.unread.front(), HasSubstr("Stowage is installed"));
+}
+
+TEST_F(SetupAdvice, SaysWhatARestoreNeeds) {
+  EXPECT_THAT(checkText(checkObjects(cluster)), Not(HasSubstr("restore")));
+  runImage("velero", "velero/velero:v1.16.0");
+  EXPECT_THAT(checkText(checkObjects(cluster)), HasSubstr("install Stowage before a restore"));
+}
+
+TEST(RoutingRisks, OnlyWebhooksThatFailClosedAreNeededByNewPods) {
+  const auto namespaces = [&](const std::string& policy, const std::string& resource) {
+    return namespacesOfPodWebhooks(
+        R"({"webhooks":[{"clientConfig":{"service":{"namespace":"shop"}},"failurePolicy":")" +
+        policy + R"(","rules":[{"operations":["*"],"apiGroups":[""],"resources":[")" + resource +
+        R"("]}]}]})");
+  };
+  EXPECT_THAT(namespaces("Fail", "pods"), ::testing::ElementsAre("shop"));
+  EXPECT_THAT(namespaces("Ignore", "pods"), ::testing::IsEmpty());
+  EXPECT_THAT(namespaces("Fail", "services"), ::testing::IsEmpty());
+}
+
+TEST(RunningPrograms, RecognisesTheImagesOfVendorsAndArchitectures) {
+  EXPECT_TRUE(isImageOf("example.test/cluster-autoscaler-arm64:v1", "cluster-autoscaler"));
+  EXPECT_TRUE(isImageOf("example.test/oci-cluster-autoscaler@sha256:0", "cluster-autoscaler"));
+  EXPECT_FALSE(isImageOf("example.test/cluster-autoscaler-operator", "cluster-autoscaler"));
 }
 
 }  // namespace

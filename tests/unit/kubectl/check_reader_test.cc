@@ -351,24 +351,6 @@ TEST(CheckReaderTest, RemembersWhatItMayNotRead) {
   }
 }
 
-TEST(CheckReaderTest, NamesTheWebhooksThatNewPodsNeed) {
-  const auto namespaces = [&](const std::string& policy, const std::string& resource) {
-    return namespacesOfPodWebhooks(
-        R"({"items":[{"webhooks":[{"clientConfig":{"service":{"namespace":"shop"}},"failurePolicy":")" +
-        policy + R"(","rules":[{"operations":["*"],"apiGroups":[""],"resources":[")" + resource +
-        R"("]}]}]}]})");
-  };
-  EXPECT_THAT(namespaces("Fail", "pods"), ::testing::ElementsAre("shop"));
-  EXPECT_THAT(namespaces("Ignore", "pods"), SizeIs(0));
-  EXPECT_THAT(namespaces("Fail", "services"), SizeIs(0));
-}
-
-TEST(CheckReaderTest, RecognisesTheImagesOfVendorsAndArchitectures) {
-  EXPECT_TRUE(isImageOf("example.test/cluster-autoscaler-arm64:v1", "cluster-autoscaler"));
-  EXPECT_TRUE(isImageOf("example.test/oci-cluster-autoscaler@sha256:0", "cluster-autoscaler"));
-  EXPECT_FALSE(isImageOf("example.test/cluster-autoscaler-operator", "cluster-autoscaler"));
-}
-
 TEST(CheckReaderTest, JudgesLeasesByTheClockOfTheApiServer) {
   const auto report = [](const std::string& server_time, const char* local_time) {
     testing::ScriptedApiClient api;

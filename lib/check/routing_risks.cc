@@ -1,0 +1,148 @@
+#include "check/routing_risks.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "check/running_programs.h"
+#include "config/scheduler_config.h"
+#include "conventions/scheduler_names.h"
+
+namespace stowage::check {
+namespace {
+
+// Returns null if the object has no such member.
+const nlohmann::json& memberOf(const nlohmann::json& object, const char* key) {
+  static const nlohmann::json kAbsent;
+  return object.contains(key) ? object[key] : kAbsent;
+}
+
+bool interceptsNewPods(const nlohmann::json& rule) {
+  const auto has = [&](const char* field, const char* value) {
+    const nlohmann::json& list = memberOf(rule, field);
+    return std::any_of(list.begin(), list.end(), [&](const nlohmann::json& each) {
+      return each == value || each == "*" || each == "*/*";
+    });
+  };
+  return has("operations", "CREATE") && has("apiGroups", "") &&
+         (has("resources", "pods") || has("resources", "pods/binding") ||
+          has("resources", "pods/*"));
+}
+
+// A webhook counts whatever its selectors say, because another one's pods may need it.
+std::map<std::string, std::string> startDependenciesOf(const CheckInput& input,
+                                                       const snapshot::ClusterObjects& objects) {
+  std::map<std::string, std::string> found;
+  const auto add = [&](const auto& namespaces, const char* what) {
+    for (const std::string& name : namespaces) found.emplace(name, what);
+  };
+  add(input.pod_webhook_namespaces, "an admission webhook");
+  const std::set<std::string> registries = namespacesRunning({"/registry",
+                                                              "docker-registry",
+                                                              "container-registry",
+                                                              "distribution/distribution",
+                                                              "registry-photon",
+                                                              "harbor-core",
+                                                              "harbor-registry",
+                                                              "zot",
+                                                              "zot-linux",
+                                                              "zot-minimal-linux",
+                                                              "nexus3",
+                                                              "artifactory-oss",
+                                                              "artifactory-pro",
+                                                              "artifactory-jcr",
+                                                              "projectquay/quay",
+                                                              "quay-rhel8",
+                                                              "quay-rhel9",
+                                                              "gitea",
+                                                              "forgejo",
+                                                              "kube-image-keeper"},
+                                                             objects);
+  add(registries, "an image registry");
+  if (registries.empty()) return found;
+  add(namespacesRunning({"ingress-nginx/controller", "nginx-ingress-controller", "nginx-ingress",
+                         "traefik", "haproxytech/kubernetes-ingress", "haproxy-ingress",
+                         "envoyproxy/gateway", "contour", "kong", "istio/pilot"},
+                        objects),
+      "the ingress of a registry");
+  add(namespacesRunning({"csi-attacher", "csi-provisioner", "minio"}, objects),
+      "the storage of a registry");
+  return found;
+}
+
+std::set<std::string> namespacesWithThirdScheduler(const CheckInput& input,
+                                                   const snapshot::ClusterObjects& objects) {
+  std::set<std::string_view> own = {config::kDefaultSchedulerName};
+  for (const InstalledProgram& program : input.programs)
+    own.insert(program.profiles.begin(), program.profiles.end());
+  std::set<std::string> namespaces;
+  for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
+    const std::string_view name = pod->spec.scheduler_name.view();
+    if (!conventions::isDefaultScheduler(name) && !own.contains(name) &&
+        !conventions::wasRouted(*pod))
+      namespaces.insert(pod->meta.ns.str());
+  }
+  return namespaces;
+}
+
+}  // namespace
+
+std::string RoutingRisks::startText() const {
+  std::vector<std::string> parts;
+  parts.reserve(needed_at_start.size());
+  for (const auto& [ns, what] : needed_at_start) parts.push_back(fmt::format("{} ({})", ns, what));
+  return fmt::format("Stowage's own pods may be unable to start without them: {}",
+                     fmt::join(parts, ", "));
+}
+
+std::vector<CheckFinding> RoutingRisks::notes(const char* check) const {
+  std::vector<CheckFinding> findings;
+  if (!with_third_scheduler.empty())
+    findings.push_back({Severity::kNote, check,
+                        fmt::format("pods use a third scheduler in these namespaces: {}",
+                                    fmt::join(with_third_scheduler, ", ")),
+                        "if a webhook sets their schedulerName, label the namespaces with "
+                        "stowage.dev/schedule=false"});
+  if (webhooks_unread)
+    findings.push_back({Severity::kNote, check,
+                        "the admission webhooks were not checked, because they could not be read",
+                        "if one of them can refuse new pods, add its namespace to "
+                        "scheduler.routing.excludedNamespaces"});
+  return findings;
+}
+
+RoutingRisks routingRisksOf(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                            const std::function<bool(const kubeapi::Namespace&)>& is_routed) {
+  const snapshot::ClusterObjects& objects = snapshot.objects;
+  const auto is_left_out = [&](const std::string& name) {
+    if (const auto ns = objects.find<kubeapi::Namespace>({}, name)) return !is_routed(*ns);
+    // Files may lack the Namespace objects.
+    kubeapi::Namespace unlabelled;
+    unlabelled.meta.name = name;
+    return !input.from_files || !is_routed(unlabelled);
+  };
+  RoutingRisks risks{startDependenciesOf(input, objects),
+                     namespacesWithThirdScheduler(input, objects),
+                     podRunning("hami", objects) != nullptr, input.pod_webhooks_unread};
+  std::erase_if(risks.needed_at_start, [&](const auto& each) { return is_left_out(each.first); });
+  std::erase_if(risks.with_third_scheduler, is_left_out);
+  return risks;
+}
+
+std::vector<std::string> namespacesOfPodWebhooks(const std::string& configuration) {
+  const nlohmann::json object = nlohmann::json::parse(configuration, nullptr, false);
+  std::vector<std::string> namespaces;
+  for (const nlohmann::json& webhook : memberOf(object, "webhooks")) {
+    const nlohmann::json& rules = memberOf(webhook, "rules");
+    const nlohmann::json& ns =
+        memberOf(memberOf(memberOf(webhook, "clientConfig"), "service"), "namespace");
+    if (ns.is_string() && memberOf(webhook, "failurePolicy") != "Ignore" &&
+        std::any_of(rules.begin(), rules.end(), interceptsNewPods))
+      namespaces.push_back(ns.get<std::string>());
+  }
+  return namespaces;
+}
+
+}  // namespace stowage::check
