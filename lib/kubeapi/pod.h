@@ -41,6 +41,7 @@ struct Container {
   bool has_resource_claims = false;
   std::int32_t startup_seconds = 0;  // The time that its startupProbe allows, or 0 without one.
   bool has_runner_hooks = false;     // Its environment sets kRunnerHooksVariable.
+  bool has_readiness_probe = false;
 };
 
 struct ContainerStatus {

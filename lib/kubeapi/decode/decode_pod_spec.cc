@@ -107,6 +107,8 @@ void readContainer(JsonReading& reading, JsonElement element, Container& out,
       out.restarts_all = restartsAll(reading, value);
     } else if (key == "startupProbe") {
       out.startup_seconds = readStartupSeconds(reading, value);
+    } else if (key == "readinessProbe") {
+      out.has_readiness_probe = !value.is_null();
     } else if (key == "env") {
       out.has_runner_hooks = setsRunnerHooks(value);
     } else if (key == "volumeMounts") {
