@@ -14,7 +14,7 @@ readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3 1.38.0-rc.0}"
 readonly SYSTEMS='etcd valkey postgresql zookeeper'
-readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults restores soak shared nodes warm placement plans rebalance rebalance-tsan webhook gangs claims kueue snapshot report demo install image trivy e2e twice package arm64 publish site scenarios older)
+readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults restores soak shared nodes warm placement plans rebalance rebalance-tsan webhook life gangs claims kueue snapshot report demo install image trivy e2e twice package arm64 publish site scenarios older)
 
 usage() {
   cat <<HELP
@@ -50,6 +50,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
              100 spread nodes are emptied: beside the real descheduler, and with the real Karpenter
   rebalance-tsan  the integration tests of rebalancing, with the scheduler under ThreadSanitizer
   webhook  drains that wait for the deadlines of the eviction webhook, bursts of evictions, drains while the webhook fails, and 20,000 twin stories
+  life     an installation with everything on is cut off, misconfigured, rolled back and uninstalled
   gangs    20,000 random stories each of starts and of whole lives of gangs; the corner cases beside kube-scheduler
   claims   10,000 random stories of two schedulers on the same devices; 300 freed GPUs beside kube-scheduler
   kueue    the real Kueue admits gangs, with the queues of docs/guides/kueue.md
@@ -229,6 +230,7 @@ part() {
       step "$1-bursts" tests/integration/rebalancing/webhook_bursts_test.py "$BUILD"
       step "$1-twins" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/drains/stowage_drains_test"
       step "$1-failures" tests/integration/rebalancing/webhook_failures_test.py "$BUILD" ;;
+    life) step "$1" tests/integration/life_cycle/life_cycle_test.py "$BUILD" ;;
     gangs) step "$1" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='GangStories*:GangLives*'
       step "$1-cases" tests/integration/pod_group_cases/pod_group_cases_test.py "$BUILD" ;;
     claims) step "$1" env STOWAGE_STORIES=10000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='DeviceStories*'
