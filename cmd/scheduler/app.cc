@@ -14,6 +14,7 @@
 #include "cmd/scheduler/api/api_object_writer.h"
 #include "cmd/scheduler/api/api_pod_reader.h"
 #include "cmd/scheduler/api/api_status_writer.h"
+#include "cmd/scheduler/api/bind_permission.h"
 #include "cmd/scheduler/config/config_reload.h"
 #include "cmd/scheduler/config/emulated_version.h"
 #include "cmd/scheduler/config/profiles.h"
@@ -121,6 +122,7 @@ class App::Impl {
   std::unique_ptr<scheduling::SchedulingLoop> loop_;
   std::unique_ptr<SelfEvents> self_events_;
   std::unique_ptr<EmulatedVersion> version_;
+  std::unique_ptr<BindPermission> bind_permission_;
   std::unique_ptr<DegradedFeatures> degraded_;
   std::unique_ptr<Watches> watches_;
   std::unique_ptr<serving::ApiAccessReviewer> reviewer_;
@@ -370,6 +372,8 @@ void App::Impl::addHealthChecks() {
   // when no pod would be scheduled.
   health.add("leader-active", HealthGroup::kReadyz,
              [this] { return foundation_.checkSomebodyLeads(); });
+  bind_permission_ = std::make_unique<BindPermission>(*version_api_, foundation_.clock());
+  health.add("may-bind", HealthGroup::kReadyz, [this] { return bind_permission_->check(); });
   health.add("scheduling-loop", HealthGroup::kLivez | HealthGroup::kHealthz,
              [this]() -> base::Status {
                // The loop comes round every second when all is quiet; a decision takes
@@ -394,6 +398,8 @@ base::Status App::Impl::start(std::function<void()> on_lost) {
   watches_->start(settings_.options.resource_claims);
   reload_->start();
   version_->start();
+  // Without routing, a scheduler may have that permission in only some namespaces.
+  if (!settings_.config.rebalancing.routed_to.empty()) bind_permission_->start();
   if (foundation_.elects()) {
     foundation_.startElecting();
   } else {

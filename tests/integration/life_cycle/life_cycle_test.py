@@ -187,6 +187,10 @@ class LifeCycle(unittest.TestCase):
         self.plane.kubectl("delete", "rolebinding", f"{STOWAGE}-lease", "-n", SYSTEM)
         self.check_outage(self.upgrade)
 
+    def test_3_it_loses_its_permission_to_bind_pods(self):
+        self.plane.kubectl("delete", "clusterrolebinding", f"{STOWAGE}.{SYSTEM}")
+        self.check_outage(self.upgrade)
+
     def revision(self):
         return json.loads(self.helm("status", "stowage", "-o", "json").stdout)["version"]
 
