@@ -54,6 +54,12 @@ class Render(unittest.TestCase):
         shown = chart.render(HELM, "--set=scheduler.extraPodSpec.hostNetwork=true")
         strategies = [d["spec"]["strategy"]["rollingUpdate"] for d in shown if d["kind"] == "Deployment"]
         self.assertCountEqual(strategies, [{"maxSurge": 0, "maxUnavailable": 1}, {"maxSurge": 1, "maxUnavailable": 0}])
+        shown = chart.render(HELM, "--set=scheduler.extraPodSpec.hostNetwork=true,scheduler.replicaCount=1")
+        self.assertIn({"type": "Recreate"}, [d["spec"]["strategy"] for d in shown if d["kind"] == "Deployment"])
+
+    def test_check_can_read_the_excluded_namespaces_while_routing_is_off(self):
+        shown = chart.render(HELM, "--set=scheduler.routing.excludedNamespaces={a,b}")
+        self.assertIn({"stowage.dev/excluded-namespaces": "a,b"}, [d["metadata"].get("annotations") for d in shown])
 
     def test_a_typo_or_a_wrong_type_fails_by_name(self):
         for flag, named in [("replicaCout=3", "replicaCout"), ("scheduler.replicaCout=3", "replicaCout"),

@@ -124,6 +124,7 @@ def left_alone(minor):
         pod("daemon", owned_by("DaemonSet")),
         pod("claim", resourceClaims=[{"name": "a", "resourceClaimName": "a"}]),
         pod("device", containers=[device]),
+        pod("of-hami-hcu", containers=[{**CONTAINER, "resources": {"limits": {"hygon.com/hcumem": 1}}}]),
         pod("of-hami", containers=[{**CONTAINER, "resources": {"limits": {"nvidia.com/gpumem": 3000}}}]),
         pod("init-device", initContainers=[device]),
         *at_the_limits(1),

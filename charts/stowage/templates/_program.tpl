@@ -17,7 +17,12 @@ metadata:
   name: {{ $name | quote }}
   namespace: {{ include "stowage.namespace" $root | quote }}
   labels: {{- include "stowage.labels" . | nindent 4 }}
-  {{- with $root.Values.commonAnnotations }}
+  {{- $own := deepCopy (default dict $root.Values.commonAnnotations) }}
+  {{- /* `kubectl stowage check` adds to this list. While routing is off, nothing else shows it. */}}
+  {{- with ($v.routing).excludedNamespaces }}
+  {{- $_ := set $own "stowage.dev/excluded-namespaces" (join "," .) }}
+  {{- end }}
+  {{- with $own }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
@@ -29,6 +34,10 @@ spec:
   {{- /* Two pods cannot share a host port, so without a spare node an old pod must stop before a new one can start. */}}
   {{- if and ($v.extraPodSpec).hostNetwork (has (toString (($strategy).rollingUpdate).maxUnavailable) (list "0" "0%")) }}
   {{- $strategy = set (deepCopy $strategy) "rollingUpdate" (dict "maxSurge" 0 "maxUnavailable" 1) }}
+  {{- /* With one replica and that strategy, `helm --wait` of version 3 would wait for no pod at all. */}}
+  {{- if eq (int $v.replicaCount) 1 }}
+  {{- $strategy = dict "type" "Recreate" }}
+  {{- end }}
   {{- end }}
   {{- with $strategy }}
   strategy: {{- toYaml (eq (toString .type) "Recreate" | ternary (omit . "rollingUpdate") .) | nindent 4 }}

@@ -48,7 +48,7 @@ spec:
     expression: >-
       ![object.spec.containers, object.spec.?initContainers.orValue([])].exists(containers, containers.exists(c,
       c.?resources.?requests.orValue({}).exists(name, name.contains('/') && name.matches(
-      '^(nvidia.com/gpu(mem|cores)|hygon.com/dcu(num|mem|cores)|cambricon.com/(vmlu|mlu.smlu)|mthreads.com/(vgpu|sgpu)|metax-tech.com/(sgpu|v)|iluvatar.ai/.*(vgpu|vcuda|vMem|vCore)|huawei.com/Ascend.*-memory)'))))
+      '^(nvidia.com/gpu(mem|cores)|hygon.com/[dh]cu(num|mem|cores)|enflame.com/(drs-gcu|gcu-)|kunlunxin.com/vxpu|cambricon.com/(vmlu|mlu.smlu)|mthreads.com/(vgpu|sgpu)|metax-tech.com/(sgpu|v)|iluvatar.ai/.*(vgpu|vcuda|vMem|vCore)|huawei.com/Ascend.*-memory)'))))
   {{- if .Values.scheduler.resourceClaims.enabled }}
   - name: few-device-claims
     expression: size(object.spec.?resourceClaims.orValue([])) <= 256
