@@ -219,6 +219,7 @@ part() {
       step "$1-sizes" env CLUSTERS=300 tests/plans/sizing_test.py "$BUILD"
       step "$1-sizes-bound" env POOLS=10 tests/integration/simulate/right_size_test.py "$BUILD"
       step "$1-advice" env CLUSTERS=300 tests/plans/advice_test.py "$BUILD"
+      step "$1-risks" env CLUSTERS=300 tests/plans/risks_test.py "$BUILD" RandomClusters
       step "$1-answers" env CLUSTERS=500 tests/plans/answers_test.py "$BUILD" ;;
     rebalance)
       step "$1-stories" env STOWAGE_STORIES=20000 STOWAGE_CLUSTERS=2000 "$BUILD/tests/unit/rebalancing/stowage_rebalancing_test"
@@ -227,6 +228,7 @@ part() {
       step "$1-sample" tests/integration/rebalancing/sample_test.py "$BUILD"
       step "$1" tests/integration/rebalancing/comparison_test.py "$BUILD" ;;
     webhook) step "$1-deadlines" tests/integration/rebalancing/webhook_deadlines_test.py "$BUILD"
+      step "$1-report" tests/integration/rebalancing/drain_report_test.py "$BUILD"
       step "$1-bursts" tests/integration/rebalancing/webhook_bursts_test.py "$BUILD"
       step "$1-twins" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/drains/stowage_drains_test"
       step "$1-failures" tests/integration/rebalancing/webhook_failures_test.py "$BUILD" ;;

@@ -22,16 +22,18 @@ OPTIONAL=(
 
 kubectl_flags=() plugin_flags=()
 engine='' context='' server='' namespace='' report='' source_name='' files=0
-reads_cluster=true has_manifests=false wants_help=false
+verb=simulate reads_cluster=true has_manifests=false wants_help=false wants_usage=true
 
 usage() {
   cat <<HELP
-usage: $0 [FLAG...]
+usage: $0 [check] [FLAG...]
 
 Shows what Stowage would save in your cluster. Your kubectl reads the objects, and the
 plugin examines them in a container that has no network and no kubeconfig. The first run
 builds the plugin, which takes several minutes.
 
+  check            print the helm command for your cluster, and what is wrong with it
+  --drain          show which workloads a drain of all nodes takes down
   --context NAME   read this cluster; kubectl's other connection flags work too
   --from PATH      read saved objects instead, such as examples/sample-cluster
   --prices FILE    use your own prices
@@ -121,6 +123,10 @@ take_option() {
 
 parse_flags() {
   local word flag previous=''
+  if [[ $1 == check || $1 == simulate ]]; then
+    verb=$1
+    shift
+  fi
   while (($#)); do
     word=$1 flag=${1%%=*}
     shift
@@ -139,9 +145,10 @@ parse_flags() {
     else
       case $flag in
         -h | --help*) wants_help=true reads_cluster=false ;;
+        --drain) wants_usage=false ;;
         --insecure-skip-tls-verify | --disable-compression) kubectl_flags+=("$word") ;;
         -*) ;;
-        *) [[ -n $previous ]] || die "this script takes only the flags of simulate, and \"$word\" is not a flag. See --help." ;;
+        *) [[ -n $previous ]] || die "this script takes only \"check\" and the flags of simulate, and \"$word\" is not a flag. See --help." ;;
       esac
       plugin_flags+=("$word")
     fi
@@ -181,6 +188,9 @@ build_image() {
   (cd "$clone" && "$engine" build "${options[@]}" --file scripts/simulate/Dockerfile . >&2 </dev/null) ||
     die "the build failed. It needs Docker Hub (or BASE=IMAGE), deb.debian.org and 2 GB of disk." \
       "If a compiler was killed, stop other containers, or give the engine's virtual machine more memory."
+  # Docker's builder with the driver docker-container keeps the image in its cache. The old builder refuses --load.
+  image_is_current || (cd "$clone" && "$engine" build --load "${options[@]}" --file scripts/simulate/Dockerfile . >&2 </dev/null) ||
+    die "$engine built the image, but did not store it. Try: docker buildx use default"
   [[ -z $old || $old == "$(image_id latest)" ]] || "$engine" rmi "$old" >/dev/null 2>&1 || true
 }
 
@@ -237,9 +247,11 @@ read_cluster() {
       "If you use Cluster Autoscaler, the answer ignores the minimum sizes of its node groups." >>"$work/notes"
   fi
   [[ -s $work/in/cluster/autoscaler.json ]] || rm "$work/in/cluster/autoscaler.json"
-  if ! save usage pods.metrics.k8s.io -A; then
-    rm "$work/in/cluster/usage.json"
-    echo "note: the answer counts only requests. Usage needs metrics-server, and permission to list pods.metrics.k8s.io." >>"$work/notes"
+  if [[ $verb == check ]]; then
+    # Without them, the plugin says that it could not check the webhooks.
+    save webhooks validatingwebhookconfigurations,mutatingwebhookconfigurations || rm "$work/in/cluster/webhooks.json"
+  elif $wants_usage; then
+    save usage pods.metrics.k8s.io -A || rm "$work/in/cluster/usage.json"
   fi
 }
 
@@ -251,7 +263,7 @@ run_plugin() {
   # The output goes through a pipe, because the Docker of a snap may not write to files in /tmp.
   COPYFILE_DISABLE=1 tar -chf - -C "$work/in" . |
     "$engine" run --rm --interactive --network=none --env "COLUMNS=$width" "$IMAGE:$checksum" \
-      python3 /stowage/in_container.py "$0" "$(pwd -P)" "$source_name" "${plugin_flags[@]}" |
+      python3 /stowage/in_container.py "$0" "$(pwd -P)" "$source_name" "$verb" "${plugin_flags[@]}" |
     cat >"$work/out.tar" || die "could not run the plugin with $engine."
   tar -xmf "$work/out.tar" -C "$work/out" || die "$engine did not return the plugin's answer."
   status=$(cat "$work/out/status")

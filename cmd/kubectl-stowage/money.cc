@@ -20,10 +20,17 @@ std::string withoutHour(const std::string& currency) {
 
 }  // namespace
 
+std::string wholeAmount(double amount) {
+  std::string text = fmt::format("{:.0f}", amount);
+  const std::size_t first_digit = text.starts_with('-') ? 1 : 0;
+  for (std::size_t end = text.size(); end > first_digit + 3; end -= 3) text.insert(end - 3, ",");
+  return text;
+}
+
 std::string PriceUnit::amount(double cost) const {
   if (!hourly) return fmt::format("{:.2f}", cost);
   const double monthly = cost * kHoursOfMonth;
-  return fmt::format("{:.{}f}", monthly, monthly > 0 && monthly < 10 ? 2 : 0);
+  return monthly > 0 && monthly < 10 ? fmt::format("{:.2f}", monthly) : wholeAmount(monthly);
 }
 
 std::string PriceUnit::text(double cost) const {

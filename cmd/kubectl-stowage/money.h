@@ -8,6 +8,9 @@
 
 namespace stowage::kubectl {
 
+// Rounds the amount, and separates its thousands, as in "22,400".
+std::string wholeAmount(double amount);
+
 // The average month, as in the calculators of the large clouds.
 inline constexpr double kHoursOfMonth = 730;
 

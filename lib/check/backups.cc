@@ -19,6 +19,7 @@ void checkBackups(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>&
       {"kasten-images/executor", "Kasten"},
       {"kubestash", "KubeStash"},
       {"stash-enterprise", "Stash"},
+      {"stashed/stash", "Stash"},
       {"k8s-triliovault-operator", "Trilio"},
       {"px-backup", "Portworx Backup"},
   });

@@ -45,6 +45,7 @@ std::vector<CheckFinding> checkObjects(const snapshot::Snapshot& snapshot) {
   checkReleases(nullptr, snapshot, findings);
   checkBackups(snapshot, findings);
   checkOwnBudgets(inputFromFiles(snapshot), snapshot, findings);
+  checkDrains({}, snapshot, findings);
   sortBySeverity(findings);
   return findings;
 }
@@ -62,6 +63,7 @@ std::vector<CheckFinding> checkCluster(const CheckInput& input,
   checkKarpenterOptOuts(input, snapshot, findings);
   checkPodMovers(input, snapshot, findings);
   checkEvictionWebhook(input, snapshot, findings);
+  checkDrains(input, snapshot, findings);
   checkDuplicateSchedulers(input.scheduled, findings);
   for (const std::string& text : input.unread)
     findings.push_back({Severity::kNote, "not-checked", text, ""});

@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "config/rebalancing_config.h"
+#include "config/scheduler_config.h"
 #include "kubeapi/event.h"
 #include "kubeapi/lease.h"
 #include "rebalancing/plan.h"
@@ -39,10 +40,19 @@ struct InstalledProgram {
   bool has_own_config = false;  // It uses scheduler.existingConfigMap.
   std::string release = {};     // It is empty unless Helm manages the Deployment.
   std::string release_namespace = {};
-  bool is_managed_by_flux = false;  // Flux would undo a helm command.
+  bool is_managed_by_flux = false;       // Flux would undo a helm command.
+  std::string excluded_namespaces = {};  // These come from the chart's values, with commas.
   std::string image = {};
   std::string config_error = {};  // It says why the scheduler refuses its configuration.
 
+  // Returns those of the scheduler's settings that decide which pods it protects in a drain.
+  [[nodiscard]] config::SchedulerConfig drainSettings() const {
+    config::SchedulerConfig config;
+    config.all_namespaces = all_namespaces;
+    config.start_first = start_first;
+    config.leader_election.resource_namespace = ns;
+    return config;
+  }
   [[nodiscard]] bool movesPods() const {
     return rebalancing && rebalancing->mode == config::RebalancingMode::kEnabled;
   }

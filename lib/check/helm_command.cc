@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <regex>
 
 #include "shell/command.h"
 
@@ -96,7 +97,10 @@ HelmCommand helmCommandFor(const InstalledProgram* installed, const CheckInput& 
     return {fmt::format("{}. Set these values yourself: {}", why, fmt::join(values, ", "))};
   HelmCommand command =
       installed == nullptr ? installCommand(input) : upgradeCommand(*installed, input);
-  for (const std::string& value : values) command.line.flag("--set", value);
+  // With --set, Helm would read the name of a namespace such as 2024 as a number.
+  static const std::regex not_text(R"([{,](\d+|true|false|null)[,}])");
+  for (const std::string& value : values)
+    command.line.flag(std::regex_search(value, not_text) ? "--set-string" : "--set", value);
   return command;
 }
 

@@ -12,6 +12,7 @@
 #include "conventions/opt_in.h"
 #include "explain/object_text.h"
 #include "input/missing_input.h"
+#include "kubeapi/owners.h"
 #include "shell/command.h"
 
 namespace stowage::check {
@@ -136,6 +137,32 @@ void checkStrandedPods(const CheckInput& input, const snapshot::ClusterObjects& 
   }
 }
 
+// No new pod is routed while the scheduler is down, so deleting the waiting ones ends the deadlock.
+void checkDeadlock(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                   std::vector<CheckFinding>& out) {
+  if (!schedulerIsDown(input, nullptr)) return;
+  const auto needed =
+      routingRisksOf(input, snapshot, [](const auto&) { return true; }).needed_at_start;
+  for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
+    const auto found = needed.find(pod->meta.ns.str());
+    if (found == needed.end() || !pod->spec.node_name.empty() || !conventions::wasRouted(*pod) ||
+        isDefaultScheduler(pod->spec.scheduler_name.view()) ||
+        kubeapi::controllerOf(pod->meta) == nullptr)
+      continue;
+    out.push_back(
+        {Severity::kWrong,
+         "routed-pods",
+         fmt::format("pod {} waits for Stowage, whose own pods may wait for its namespace ({})",
+                     explain::podName(*pod), found->second),
+         "unless it was restored from a backup, delete it, so that kube-scheduler places its "
+         "replacement",
+         {shell::kubectl("delete pod")
+              .arg(pod->meta.name.view())
+              .inNamespace(pod->meta.ns.view())
+              .text()}});
+  }
+}
+
 void checkRisksOfRouting(const CheckInput& input, const snapshot::Snapshot& snapshot,
                          std::vector<CheckFinding>& out) {
   if (input.routing->policies.empty()) return;
@@ -152,9 +179,9 @@ void checkRisksOfRouting(const CheckInput& input, const snapshot::Snapshot& snap
                    "keep their pods with kube-scheduler, so that they never wait for Stowage",
                    {label.flag("stowage.dev/schedule=false --overwrite").text()}});
   }
-  if (risks.has_hami)
-    out.push_back({Severity::kNote, "routing", kHamiRisk,
-                   "give the pods that request GPUs the label stowage.dev/schedule=false, or set "
+  if (!risks.scheduler_webhook.empty())
+    out.push_back({Severity::kNote, "routing", risks.scheduler_webhook,
+                   "give such pods the label stowage.dev/schedule=false, or set "
                    "scheduler.routing.enabled=false"});
   std::ranges::copy(risks.notes("routing"), std::back_inserter(out));
 }
@@ -182,6 +209,7 @@ void checkRouting(const CheckInput& input, const snapshot::Snapshot& snapshot,
     out.push_back(describePolicy(input, policy, snapshot.objects));
   checkLabelled(routing, snapshot.objects, out);
   checkRisksOfRouting(input, snapshot, out);
+  checkDeadlock(input, snapshot, out);
   if (routing.policies.empty() && labelled.empty() && !schedulerIsDown(input, nullptr))
     out.push_back({Severity::kNote, "routing",
                    "routing is off: Stowage places only the pods that name it",

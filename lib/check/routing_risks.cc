@@ -50,6 +50,9 @@ std::map<std::string, std::string> startDependenciesOf(const CheckInput& input,
                                                               "zot-linux",
                                                               "zot-minimal-linux",
                                                               "nexus3",
+                                                              "nexus-repository-manager",
+                                                              "gitlab-ce",
+                                                              "gitlab-ee",
                                                               "artifactory-oss",
                                                               "artifactory-pro",
                                                               "artifactory-jcr",
@@ -85,6 +88,17 @@ std::set<std::string> namespacesWithThirdScheduler(const CheckInput& input,
       namespaces.insert(pod->meta.ns.str());
   }
   return namespaces;
+}
+
+std::string schedulerWebhookOf(const snapshot::ClusterObjects& objects) {
+  if (podRunning("hami", objects) != nullptr)
+    return "HAMi runs in this cluster, and its webhook ignores a routed pod that requests a whole "
+           "GPU";
+  if (podRunning("linstor-scheduler-extender", objects) != nullptr ||
+      podRunning("linstor-scheduler-admission", objects) != nullptr)
+    return "LINSTOR's scheduler runs in this cluster, and its webhook ignores a routed pod with "
+           "its volumes";
+  return {};
 }
 
 }  // namespace
@@ -124,8 +138,8 @@ RoutingRisks routingRisksOf(const CheckInput& input, const snapshot::Snapshot& s
     return !input.from_files || !is_routed(unlabelled);
   };
   RoutingRisks risks{startDependenciesOf(input, objects),
-                     namespacesWithThirdScheduler(input, objects),
-                     podRunning("hami", objects) != nullptr, input.pod_webhooks_unread};
+                     namespacesWithThirdScheduler(input, objects), schedulerWebhookOf(objects),
+                     input.pod_webhooks_unread};
   std::erase_if(risks.needed_at_start, [&](const auto& each) { return is_left_out(each.first); });
   std::erase_if(risks.with_third_scheduler, is_left_out);
   return risks;

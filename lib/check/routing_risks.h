@@ -13,9 +13,6 @@
 
 namespace stowage::check {
 
-inline constexpr const char* kHamiRisk =
-    "HAMi runs in this cluster, and its webhook ignores a routed pod that requests a whole GPU";
-
 struct RoutingRisks {
   // Routed namespaces with something that Stowage's own pods may need to start, and what that is.
   // If its pods wait for Stowage while Stowage's pods wait for them, neither recovers.
@@ -23,7 +20,8 @@ struct RoutingRisks {
   // Routed namespaces with pods of a third scheduler. Mutating webhooks run after the routing
   // policy, and some skip a pod that no longer names default-scheduler.
   std::set<std::string> with_third_scheduler;
-  bool has_hami = false;
+  // This describes a known webhook of that kind, if the cluster has one.
+  std::string scheduler_webhook;
   bool webhooks_unread = false;
 
   // Describes `needed_at_start`, to follow "because".

@@ -29,6 +29,8 @@ void checkKarpenterOptOuts(const CheckInput& input, const snapshot::Snapshot& sn
                            std::vector<CheckFinding>& out);
 void checkPodMovers(const CheckInput& input, const snapshot::Snapshot& snapshot,
                     std::vector<CheckFinding>& out);
+void checkDrains(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                 std::vector<CheckFinding>& out);
 void checkEvictionWebhook(const CheckInput& input, const snapshot::Snapshot& snapshot,
                           std::vector<CheckFinding>& out);
 void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <iterator>
 #include <set>
+#include <sstream>
 #include <string>
 #include <utility>
 
@@ -15,9 +16,8 @@
 #include "check/running_programs.h"
 #include "conventions/node_labels.h"
 #include "conventions/opt_in.h"
-#include "explain/workload.h"
+#include "drains/drain_forecast.h"
 #include "kubeapi/resource_slices.h"
-#include "rebalancing/move_rules.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::check {
@@ -55,32 +55,6 @@ class SetupAdvisor {
     notes_.push_back({Severity::kNote, check, std::move(text), std::move(next)});
   }
 
-  // Returns the Deployments of one replica that startFirst would cover.
-  [[nodiscard]] std::set<std::string> replicasThatWouldRunTwice() const {
-    using planning::ReleaseCause;
-    config::SchedulerConfig config;
-    config.all_namespaces = true;
-    config.leader_election.resource_namespace = current_.ns;
-    const rebalancing::History history;
-    const rebalancing::MoveRules rules(snapshot_, config, history);
-    std::set<std::string> names;
-    for (const kubeapi::PodPtr& pod : snapshot_.objects.all<kubeapi::Pod>()) {
-      if (!snapshot::isActive(*pod) || !(rules.hasOptedIn(*pod) || rules.isSelectedForHolds(*pod)))
-        continue;
-      const auto refusal = rules.whyNotHeld(*pod);
-      // A paused rollout will be resumed, and the scheduler can read what this user cannot.
-      if (refusal && refusal->cause != ReleaseCause::kRollout &&
-          refusal->cause != ReleaseCause::kInputMissing)
-        continue;
-      const auto desired = rules.workloads().desiredReplicas(rules.workloads().refOf(*pod));
-      if (desired == 1U || rules.workloadOf(*pod).size() == 1) {
-        const auto workload = explain::workloadOf(*pod);
-        names.insert(pod->meta.ns.str() + "/" + (workload ? workload->name : pod->meta.name.str()));
-      }
-    }
-    return names;
-  }
-
   // A tool that only renders the chart, such as Argo CD, would get a new certificate each time.
   void adviseCertificate() {
     if (current_.component.empty() || !current_.release.empty()) return;
@@ -100,7 +74,11 @@ class SetupAdvisor {
     setUnless(current_.serves_webhook, "scheduler.evictionWebhook.enabled=true");
     if (!current_.serves_webhook) adviseCertificate();
     if (current_.all_namespaces && current_.start_first.enabled && current_.serves_webhook) return;
-    const std::set<std::string> names = replicasThatWouldRunTwice();
+    std::vector<std::string> names;
+    for (const auto& each :
+         drains::forecastDrain(snapshot_, drains::configForAllNamespaces(current_.ns))) {
+      if (each.may_run_twice) names.push_back(each.key());
+    }
     if (names.empty()) return;
     note(
         "setup-single-replicas",
@@ -163,8 +141,8 @@ class SetupAdvisor {
       return conventions::namespaceOptsIn(conventions::routingLabel(), ns.meta, true) &&
              std::ranges::count(excludedNamespaces(), ns.meta.name.view()) == 0;
     });
-    if (!isRoutingOn() && risks.has_hami) {
-      note("setup-routing", std::string("the command omits routing, because ") + kHamiRisk,
+    if (!isRoutingOn() && !risks.scheduler_webhook.empty()) {
+      note("setup-routing", "the command omits routing, because " + risks.scheduler_webhook,
            "to pack the other pods, route only their namespaces (docs/guides/routing.md)");
       return;
     }
@@ -188,7 +166,10 @@ class SetupAdvisor {
   // These are the namespaces that the chart never routes, and those of its current values.
   [[nodiscard]] std::vector<std::string> excludedNamespaces() const {
     if (isRoutingOn()) return current_.rebalancing->unrouted_namespaces;
-    return {"kube-system", current_.ns};
+    std::vector<std::string> names = {"kube-system", current_.ns};
+    std::istringstream stored(current_.excluded_namespaces);
+    for (std::string name; std::getline(stored, name, ',');) names.push_back(name);
+    return names;
   }
 
   void excludeNamespaces(const RoutingRisks& risks) {

@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 #include "check/rules.h"
-#include "drains/unprotected_replicas.h"
+#include "drains/forecast_text.h"
 #include "shell/command.h"
 
 namespace stowage::check {
@@ -111,25 +111,46 @@ CheckFinding findingOfProbe(const WebhookProbe& probe) {
 // Without this note, "the eviction webhook works" would promise too much.
 void noteUnheldReplicas(const InstalledProgram& program, const snapshot::Snapshot& snapshot,
                         std::vector<CheckFinding>& out) {
-  config::SchedulerConfig config;
-  config.all_namespaces = program.all_namespaces;
-  config.start_first = program.start_first;
-  config.leader_election.resource_namespace = program.ns;
+  const config::SchedulerConfig config = program.drainSettings();
   const rebalancing::History history;
   const std::string names =
-      drains::listUnheldReplicas(rebalancing::MoveRules(snapshot, config, history));
+      drains::listOutages(rebalancing::MoveRules(snapshot, config, history), true);
   if (names.empty()) return;
   out.push_back(
-      {Severity::kNote, "unheld-replicas",
-       "a drain takes these single replicas down, because the eviction webhook cannot "
-       "hold them: " +
+      {Severity::kNote,
+       "unheld-replicas",
+       "a drain takes the workloads of these pods down, because the eviction webhook cannot hold "
+       "them: " +
            names,
-       "docs/reference/causes.md explains each cause. An autoscaler also evicts them, and "
-       "Karpenter may do so more often with the webhook. docs/guides/savings.md shows how "
-       "to protect them"});
+       "an autoscaler also evicts them, and Karpenter may do so more often with the webhook. "
+       "docs/guides/savings.md shows how to protect them. See each cause and its remedy",
+       {shell::kubectl("stowage simulate --drain").text()}});
 }
 
 }  // namespace
+
+void checkDrains(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                 std::vector<CheckFinding>& out) {
+  // checkEvictionWebhook() reports on an installed webhook.
+  if (std::ranges::any_of(input.programs, &InstalledProgram::serves_webhook)) return;
+  const drains::DrainForecast forecast =
+      drains::forecastDrain(snapshot, drains::configForAllNamespaces(""));
+  const drains::DrainCounts counts =
+      drains::countOutcomes(forecast, &drains::WorkloadForecast::without_stowage);
+  const auto harms_service = [](const drains::WorkloadForecast& each) {
+    return each.without_stowage >= drains::DrainOutcome::kOutage &&
+           each.cause != drains::DrainCause::kNoController &&
+           each.cause != drains::DrainCause::kJob && each.cause != drains::DrainCause::kAlreadyDown;
+  };
+  if (std::ranges::none_of(forecast, harms_service)) return;
+  out.push_back(
+      {Severity::kNote,
+       "drains",
+       fmt::format("a drain of each node in turn {}{}", drains::describeOutages(forecast),
+                   counts.blocks > 0 ? fmt::format("; {} can block it", counts.blocks) : ""),
+       "see each workload and its remedy",
+       {shell::kubectl("stowage simulate --drain").text()}});
+}
 
 void checkEvictionWebhook(const CheckInput& input, const snapshot::Snapshot& snapshot,
                           std::vector<CheckFinding>& out) {

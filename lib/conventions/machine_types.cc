@@ -56,6 +56,16 @@ const Row* findMachineRow(const std::array<Row, kRows>& rows, const std::string&
   return found == by_name.end() ? nullptr : found->second;
 }
 
+// The eighth generation with Intel or AMD processors has more addresses on each network interface.
+// Source: aws/karpenter-provider-aws, zz_generated.vpclimits.go.
+int eksPodLimitOf(std::string_view family, int cpu) {
+  const auto usual = static_cast<int>(usualEksPodLimit(cpu));
+  if (cpu < 2 || (family != "m8i" && family != "m8a")) return usual;
+  if (cpu == 2) return 59;
+  if (family == "m8i") return std::max(usual, 118);
+  return cpu == 4 ? 78 : std::max(usual, 158);
+}
+
 MachineType typeOfRow(const machine_table::Series& series, Cloud cloud, int cpu) {
   std::string name(series.name);
   name.replace(name.find('*'), 1, cloud == Cloud::kAws ? awsSizeOf(cpu) : std::to_string(cpu));
@@ -68,7 +78,7 @@ MachineType typeOfRow(const machine_table::Series& series, Cloud cloud, int cpu)
           .price = cpu * series.price_per_cpu * (1 - series.discount),
           .discount = series.discount,
           .traits = series.traits,
-          .eks_pods = cloud == Cloud::kAws ? static_cast<int>(usualEksPodLimit(cpu)) : 0};
+          .eks_pods = cloud == Cloud::kAws ? eksPodLimitOf(series.family, cpu) : 0};
 }
 
 MachineType typeOfRow(const machine_table::Size& size, Cloud cloud) {

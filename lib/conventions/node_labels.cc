@@ -24,6 +24,13 @@ const base::Symbol* firstLabel(const kubeapi::Node& node,
   return nullptr;
 }
 
+// Clouds, autoscalers and bootstrap scripts each have such a key, such as eksctl's node-lifecycle.
+bool namesCapacityType(std::string_view key) {
+  const std::string text = base::lowerCase(key);
+  return text.ends_with("lifecycle") || text.ends_with("capacity-type") ||
+         text.ends_with("capacitytype");
+}
+
 }  // namespace
 
 bool isControlPlane(const kubeapi::Node& node) {
@@ -57,10 +64,8 @@ bool isReady(const kubeapi::Node& node) {
 // docs/reference/simulation.md names the platform of each label.
 bool isSpot(const kubeapi::Node& node) {
   static constexpr auto kByValue = std::to_array<std::string_view>(
-      {"karpenter.sh/capacity-type", "eks.amazonaws.com/capacityType",
-       "kubernetes.azure.com/scalesetpriority", "kubernetes.azure.com/priority",
+      {"kubernetes.azure.com/scalesetpriority", "kubernetes.azure.com/priority",
        "cloud.google.com/gke-spot", "cloud.google.com/gke-preemptible",
-       "node.kubernetes.io/lifecycle", "spotinst.io/node-lifecycle",
        "oci.oraclecloud.com/oke-is-preemptible"});
   static constexpr auto kByPresence = std::to_array<std::string_view>(
       {"cluster.x-k8s.io/interruptible", "machine.openshift.io/interruptible-instance",
@@ -69,9 +74,12 @@ bool isSpot(const kubeapi::Node& node) {
     return base::lowerCase(own->view()) == "spot";
   for (const auto& [key, value] : node.meta.labels) {
     const bool by_presence = std::ranges::count(kByPresence, key.view()) > 0;
-    if (!by_presence && std::ranges::count(kByValue, key.view()) == 0) continue;
     const std::string text = base::lowerCase(value.view());
-    if (by_presence ? text != "false" : text == "spot" || text == "true") return true;
+    if (by_presence
+            ? text != "false"
+            : (text == "spot" || text == "true") && std::ranges::count(kByValue, key.view()) > 0)
+      return true;
+    if ((text == "spot" || text == "ec2spot") && namesCapacityType(key.view())) return true;
   }
   return false;
 }

@@ -93,20 +93,27 @@ bool belongsToNode(const kubeapi::Pod& pod) {
   return isDaemon(pod) || pod.meta.annotations.find(mirror) != nullptr;
 }
 
-const kubeapi::LocalVolume* volumeWithData(const kubeapi::Pod& pod) {
-  if (pod.spec.local_volumes.empty()) return nullptr;
+bool isCatalogPod(const kubeapi::Pod& pod) {
+  return std::ranges::any_of(pod.meta.owners, [](const kubeapi::OwnerReference& owner) {
+    return owner.kind.view() == "CatalogSource";
+  });
+}
+
+bool holdsData(const kubeapi::Pod& pod, const kubeapi::LocalVolume& volume) {
+  // Cluster Autoscaler also ignores in-memory volumes. Service meshes and /dev/shm use them.
+  if (volume.in_memory || isOfServiceMesh(pod, volume)) return false;
+  // The operator adds these volumes, and an init container fills them in each pod.
+  if (volume.name.view().starts_with("stowage-") && isControlledBy(pod, "StatefulGroup"))
+    return false;
   std::string safe = "," + markOf(pod.meta, kubeapi::kSafeToEvictLocalVolumes).value_or("") + ",";
   std::erase(safe, ' ');
-  const bool is_member = isControlledBy(pod, "StatefulGroup");
-  for (const kubeapi::LocalVolume& volume : pod.spec.local_volumes) {
-    // Cluster Autoscaler also ignores in-memory volumes. Service meshes and /dev/shm use them.
-    if (volume.in_memory || isOfServiceMesh(pod, volume)) continue;
-    // The operator adds these volumes, and an init container fills them in each pod.
-    if (is_member && volume.name.view().starts_with("stowage-")) continue;
-    if (volume.name.empty() || safe.find("," + volume.name.str() + ",") == std::string::npos)
-      return &volume;
-  }
-  return nullptr;
+  return volume.name.empty() || safe.find("," + volume.name.str() + ",") == std::string::npos;
+}
+
+const kubeapi::LocalVolume* volumeWithData(const kubeapi::Pod& pod) {
+  const auto found = std::ranges::find_if(
+      pod.spec.local_volumes, [&](const auto& volume) { return holdsData(pod, volume); });
+  return found == pod.spec.local_volumes.end() ? nullptr : &*found;
 }
 
 }  // namespace stowage::conventions

@@ -33,5 +33,10 @@ bool wasRejectedForCapacity(const kubeapi::Pod& pod);
 bool belongsToNode(const kubeapi::Pod& pod);
 // The first emptyDir or hostPath whose data matters; null: there is none.
 const kubeapi::LocalVolume* volumeWithData(const kubeapi::Pod& pod);
+// Returns false for a volume that is in memory, or that is known to be filled again in each pod.
+bool holdsData(const kubeapi::Pod& pod, const kubeapi::LocalVolume& volume);
+
+// The Operator Lifecycle Manager recreates such a pod, although it is not its controller.
+bool isCatalogPod(const kubeapi::Pod& pod);
 
 }  // namespace stowage::conventions

@@ -23,28 +23,41 @@ ReleaseCause releaseCauseOf(planning::Cause cause) {
                                             : ReleaseCause::kUnknownController;
 }
 
-BlockingPod judgeBlocking(const MoveRules& rules, const DrainSigns& signs,
-                          const kubeapi::PodPtr& pod) {
+// Returns a refusal that lies in the pod's budget, namespace or template.
+std::optional<BlockingPod> judgeSettings(const MoveRules& rules, const kubeapi::PodPtr& pod) {
   const auto budgets = rules.disruption().evictions().budgetsOf(*pod);
   if (const auto& budget = *budgets.front();
       budgets.size() == 1 && !rules.disruption().releases().blocksPermanently(budget)) {
-    return {pod,
-            ReleaseRefusal{ReleaseCause::kNotReady,
-                           fmt::format("PodDisruptionBudget {} counts {} of {} pods as healthy",
-                                       budget.meta.name.view(), budget.current_healthy,
-                                       budget.expected_pods)}};
+    return BlockingPod{
+        pod, ReleaseRefusal{ReleaseCause::kNotReady,
+                            fmt::format("PodDisruptionBudget {} counts {} of {} pods as healthy",
+                                        budget.meta.name.view(), budget.current_healthy,
+                                        budget.expected_pods)}};
   }
   if (!rules.hasOptedIn(*pod))
-    return {pod, ReleaseRefusal{ReleaseCause::kNotOptedIn, rules.whyNotOptedIn(*pod)}};
-  if (auto refusal = rules.disruption().releases().whyNot(*pod)) return {pod, refusal, true};
+    return BlockingPod{pod, ReleaseRefusal{ReleaseCause::kNotOptedIn, rules.whyNotOptedIn(*pod)}};
+  if (auto refusal = rules.disruption().releases().whyNot(*pod))
+    return BlockingPod{pod, refusal, true};
+  return std::nullopt;
+}
+
+std::optional<ReleaseRefusal> whyWorkloadIsUnsettled(const MoveRules& rules,
+                                                     const kubeapi::Pod& pod) {
+  if (auto reason = rules.workloads().whyStays(pod))
+    return ReleaseRefusal{releaseCauseOf(reason->cause), std::move(reason->why)};
+  if (!snapshot::countsAsReady(pod))
+    return ReleaseRefusal{ReleaseCause::kNotReady, "it is not ready"};
+  return std::nullopt;
+}
+
+BlockingPod judgeBlocking(const MoveRules& rules, const DrainSigns& signs,
+                          const kubeapi::PodPtr& pod) {
+  if (auto refused = judgeSettings(rules, pod)) return std::move(*refused);
   if (signs.hasNoEvictor(*pod))
     return {pod, ReleaseRefusal{ReleaseCause::kWaiting,
                                 "its new pod starts when a drain tries to evict it"}};
   if (auto refusal = whyNeedsDrain(rules, signs, *pod)) return {pod, refusal, true};
-  if (auto reason = rules.workloads().whyStays(*pod))
-    return {pod, ReleaseRefusal{releaseCauseOf(reason->cause), std::move(reason->why)}};
-  if (!snapshot::countsAsReady(*pod))
-    return {pod, ReleaseRefusal{ReleaseCause::kNotReady, "it is not ready"}};
+  if (auto refusal = whyWorkloadIsUnsettled(rules, *pod)) return {pod, refusal};
   const base::WallTime now = rules.snapshot().taken;
   const base::WallTime pause = snapshot::noReleaseBefore(*pod).value_or(now);
   // A longer pause was set by an earlier version or by hand, and would hold up a drain.
@@ -70,6 +83,12 @@ std::optional<ReleaseRefusal> whyNeedsDrain(const MoveRules& rules, const DrainS
           "its node shows no sign of a drain, and a second pod would serve without the data of "
           "emptyDir {}; if that is fine, annotate the pod with stowage.dev/movable=true",
           volume->name.view())};
+}
+
+std::optional<ReleaseRefusal> whyNotReleasedInDrain(const MoveRules& rules,
+                                                    const kubeapi::PodPtr& pod) {
+  const auto refused = judgeSettings(rules, pod);
+  return refused ? refused->refusal : whyWorkloadIsUnsettled(rules, *pod);
 }
 
 std::vector<BlockingPod> blockingPods(const MoveRules& rules, const DrainSigns& signs) {

@@ -15,6 +15,10 @@ std::optional<planning::ReleaseRefusal> whyNeedsDrain(const MoveRules& rules,
                                                       const DrainSigns& signs,
                                                       const kubeapi::Pod& pod);
 
+// Says why a pod whose budget refuses its eviction would not be released once a drain reaches it.
+std::optional<planning::ReleaseRefusal> whyNotReleasedInDrain(const MoveRules& rules,
+                                                              const kubeapi::PodPtr& pod);
+
 // A pod on a cordoned node whose budget refuses its eviction.
 struct BlockingPod {
   kubeapi::PodPtr pod;

@@ -34,6 +34,13 @@ inline constexpr base::Duration kMaxStartingAge = std::chrono::minutes(10);
 // This covers the delay before the drain of a spot node, and the evictor's last retry.
 inline constexpr base::Duration kSpotMargin = std::chrono::seconds(20);
 
+// ---- forecasts ----
+
+// kubectl needs about this long for a node whose pods all stop at once.
+inline constexpr base::Duration kShortestDrain = std::chrono::seconds(2);
+// On a new node, even a pod that starts quickly has to wait for its image.
+inline constexpr base::Duration kShortStart = std::chrono::seconds(10);
+
 // ---- eviction attempts ----
 
 // Retries of an eviction update the annotation at most this often.

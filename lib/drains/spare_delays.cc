@@ -27,21 +27,6 @@ Demand demandOf(const kubeapi::PodPtr& pod) {
   return demand;
 }
 
-bool mayRunOn(const kubeapi::PodSpec& spec, const kubeapi::Node& node) {
-  const auto has_label = [&](const auto& label) {
-    const Symbol* value = node.meta.labels.find(label.first);
-    return value != nullptr && *value == label.second;
-  };
-  const auto is_tolerated = [&](const kubeapi::Taint& taint) {
-    return taint.effect == kubeapi::TaintEffect::kPreferNoSchedule ||
-           kubeapi::tolerates(spec.tolerations, taint);
-  };
-  const auto& affinity = spec.affinity.node_required;
-  return std::ranges::all_of(spec.node_selector, has_label) &&
-         std::ranges::all_of(node.taints, is_tolerated) &&
-         (!affinity || kubeapi::matches(*affinity, node.meta.labels, node.meta.name));
-}
-
 // Removes the demands that fit on the node.
 void fillNode(const WebhookCluster& cluster, const kubeapi::Node& node,
               std::vector<Demand>& demands) {
@@ -58,7 +43,7 @@ void fillNode(const WebhookCluster& cluster, const kubeapi::Node& node,
     const bool fits =
         std::ranges::all_of(demand.amounts,
                             [&](const auto& each) { return each.second <= free[each.first]; }) &&
-        mayRunOn(demand.pod->spec, node);
+        snapshot::mayRunOn(demand.pod->spec, node);
     if (fits) take(demand);
     return fits;
   });

@@ -12,6 +12,7 @@
 #include "explain/node_distance.h"
 #include "explain/object_text.h"
 #include "explain/peer_details.h"
+#include "explain/remedies/remedies.h"
 
 namespace stowage::explain {
 namespace {
@@ -78,7 +79,7 @@ std::string portDetail(const Pod& pod, const NodeFacts& node) {
   return {};
 }
 
-std::string spreadDetail(const FilterFacts& found) {
+std::string spreadDetail(const FilterFacts& found, const Pod& pod) {
   if (found.spread.empty()) return {};
   const scheduling::SpreadViolation& first = found.spread.front();
   if (!first.domain) return fmt::format("no label {}", first.topology_key.view());
@@ -86,6 +87,11 @@ std::string spreadDetail(const FilterFacts& found) {
       fmt::format("{} has {}", first.domain->value.view(), counted(first.domain->pods, "such pod"));
   if (first.domain->other_revisions > 0)
     text += fmt::format(", {} of them of another revision", first.domain->other_revisions);
+  if (const auto wanted = unmetMinDomains(pod, first))
+    return text +
+           fmt::format(
+               "; maxSkew is {}, and with fewer domains than minDomains ({}) it counts from 0",
+               first.max_skew, *wanted);
   if (first.emptiest && !(first.emptiest->value == first.domain->value))
     text += fmt::format("; {} has {}{}", first.emptiest->value.view(), first.emptiest->pods,
                         first.emptiest->tolerated ? "" : ", but only nodes with taints");
@@ -143,7 +149,7 @@ std::string detailOf(const ClusterFacts& facts, const Pod& pod, const NodeFacts&
       return sharedVolumeDetail(facts, pod);
     case ReasonCode::kNoTopologyLabel:
     case ReasonCode::kSkew:
-      return spreadDetail(finding.facts);
+      return spreadDetail(finding.facts, pod);
     case ReasonCode::kPodAffinity:
     case ReasonCode::kPodAntiAffinity:
     case ReasonCode::kExistingAntiAffinity:

@@ -124,6 +124,10 @@ class GapFinder {
       add(fmt::format("the API server refuses to list {}", fmt::join(parts, "; and ")));
   }
 
+  void lackNamespaces(const std::string& message) {
+    add(message, Effect::kNoAnswer).only_other_namespaces = true;
+  }
+
   void absentPods() {
     if (pods_in_.empty()) {
       if (report_.broken_files.empty()) {
@@ -140,20 +144,22 @@ class GapFinder {
                     names.size() == 1 ? "namespace" : "the namespaces", firstFewNames(names));
     if (report_.insights_archive) {
       add("an Insights archive has only some of the pods of its cluster", Effect::kNoAnswer);
+    } else if (report_.must_gather) {
+      lackNamespaces("a must-gather has all nodes, but only the pods of some namespaces");
     } else if (isPartialDump()) {
-      add(only + ": this is a cluster-info dump without --all-namespaces", Effect::kNoAnswer);
+      lackNamespaces(only + ": this is a cluster-info dump without --all-namespaces");
     } else if (const auto lacking = namespacesThatLackPods(); !lacking.empty()) {
       add(fmt::format("the files lack pods of namespace {}: controllers or budgets there count "
                       "more ready pods",
                       firstFewNames(lacking)),
           Effect::kNoAnswer);
     } else if (lacksSystemPods()) {
-      add(only + ", although the nodes have the images of system pods", Effect::kNoAnswer);
+      lackNamespaces(only + ", although the nodes have the images of system pods");
     } else if (names.size() == 1 && listsOf("PodList") < 2) {
       const std::string& ns = names.front();
       const auto& nodes = objects_.all<kubeapi::Node>();
       if (lacksOtherNamespaces(ns)) {
-        add(only + ": they seem to be saved without -A", Effect::kNoAnswer);
+        lackNamespaces(only + ": they seem to be saved without -A");
       } else if (!nodes.empty() && !nodes.front()->meta.resource_version.empty() &&
                  hasNothingOutside(ns) && (ns != "default" || !wasSaved<kubeapi::Namespace>())) {
         add(only + "; the answer assumes that there are no others");

@@ -189,6 +189,7 @@ void ClusterReader::take(const ObjectText& found, const std::string& name) {
     return;
   }
   noteFullNodeSigns(found, report_.full_node_signs);
+  report_.must_gather |= name.find("cluster-scoped-resources/") != std::string::npos;
   ObjectText object = found;
   if (const KnownKind* known = knownKindOf(found, name)) {
     object.kind = known->kind;

@@ -65,13 +65,15 @@ class Cluster {
   // Reads the watches, which may be behind the API server. The result includes the controllers, the
   // features and Scheduler::avoidedNodes(). An error says what the scheduler waits for.
   virtual base::Result<snapshot::Snapshot> snapshot() = 0;
-  // Runs the job on another thread. Of this interface, it calls only the next two functions.
+  // Runs the job on another thread. Of this interface, it calls only the next three functions.
   virtual void runInBackground(std::function<void()> job) = 0;
   // Asks metrics.k8s.io for the usage of all pods. Fails with kNotFound if that API is not served,
   // and with kForbidden if the scheduler may not read it.
   virtual base::Result<std::shared_ptr<const snapshot::UsageSample>> podUsage() = 0;
   // Returns the ConfigMap of snapshot/autoscaler_status.h as JSON, from the API server.
   virtual base::Result<std::string> autoscalerStatus() = 0;
+  // Lists the pods that have succeeded, which the watch leaves out. Their Jobs may run again.
+  virtual base::Result<std::vector<kubeapi::PodPtr>> succeededPods() = 0;
   // The object's resourceVersion on the API server; empty: there is no such object. kForbidden:
   // the scheduler may not read the resource.
   virtual base::Result<std::string> versionOf(const ObjectName& object) = 0;

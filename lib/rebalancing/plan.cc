@@ -59,8 +59,13 @@ std::vector<Plan::Missing> missingPods(const History& history) {
 
 Plan makePlan(const MoveRules& rules, const snapshot::Progress& progress,
               const std::stop_token& stop, std::shared_ptr<const snapshot::UsageSample> usage,
-              std::shared_ptr<const snapshot::AutoscalerStatus> autoscaler_status) {
+              std::shared_ptr<const snapshot::AutoscalerStatus> autoscaler_status,
+              std::span<const kubeapi::PodPtr> succeeded_pods) {
   snapshot::Snapshot snapshot = withProfiles(rules);
+  for (const kubeapi::PodPtr& pod : succeeded_pods) {
+    if (snapshot.objects.find<kubeapi::Pod>(pod->meta.ns, pod->meta.name) == nullptr)
+      snapshot.objects.put(pod);
+  }
   if (usage != nullptr) snapshot.usage = std::move(usage);
   if (autoscaler_status != nullptr) snapshot.autoscaler_status = std::move(autoscaler_status);
   const planning::RemovalPlan removals =

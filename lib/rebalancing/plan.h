@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <stop_token>
 #include <string>
 #include <string_view>
@@ -98,7 +99,8 @@ std::vector<Plan::Missing> missingPods(const History& history);
 Plan makePlan(const MoveRules& rules, const snapshot::Progress& progress = {},
               const std::stop_token& stop = {},
               std::shared_ptr<const snapshot::UsageSample> usage = {},
-              std::shared_ptr<const snapshot::AutoscalerStatus> autoscaler_status = {});
+              std::shared_ptr<const snapshot::AutoscalerStatus> autoscaler_status = {},
+              std::span<const kubeapi::PodPtr> succeeded_pods = {});
 
 // Returns why the steps so far and `next` would take away the cluster's spare capacity for a node
 // failure, or "".

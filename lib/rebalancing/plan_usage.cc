@@ -4,6 +4,7 @@
 
 #include "input/read/autoscaler_status.h"
 #include "planning/cost/memory_loads.h"
+#include "planning/rules/node_autoscaler.h"
 #include "rebalancing/move_rules.h"
 #include "snapshot/pod_moves.h"
 
@@ -26,15 +27,25 @@ std::shared_ptr<const snapshot::AutoscalerStatus> autoscalerStatusFor(Cluster& c
 Plan makePlanWithUsage(const MoveRules& rules, Cluster& cluster, const Plan& last,
                        const std::stop_token& stop) {
   const auto status = autoscalerStatusFor(cluster, last);
+  // A node autoscaler adds a node for the next run of a Job, so the list is not needed beside one.
+  const bool has_autoscaler =
+      (status != nullptr && !status->groups.empty()) ||
+      planning::nodeAutoscalerOf(rules.snapshot()) != planning::NodeAutoscaler::kNone;
+  const auto succeeded = has_autoscaler ? std::vector<kubeapi::PodPtr>() : cluster.succeededPods();
   const auto usage = cluster.podUsage();
-  if (usage) return makePlan(rules, {}, stop, *usage, status);
-  const base::Code code = usage.error().code();
-  const bool is_temporary = code != base::Code::kNotFound && code != base::Code::kForbidden;
+  auto sample = usage.value_or(nullptr);
+  if (!usage && usage.error().code() != base::Code::kNotFound &&
+      usage.error().code() != base::Code::kForbidden)
+    sample = usageAfterMoves(rules, last);
   Plan plan =
-      makePlan(rules, {}, stop, is_temporary ? usageAfterMoves(rules, last) : nullptr, status);
-  plan.notes.push_back((plan.usage == nullptr ? "only requests were counted: "
-                                              : "the usage is that of an earlier plan: ") +
-                       usage.error().message());
+      makePlan(rules, {}, stop, sample, status, succeeded.value_or(std::vector<kubeapi::PodPtr>()));
+  if (!succeeded)
+    plan.notes.push_back("finished Jobs were not considered: " + succeeded.error().message());
+  if (!usage) {
+    plan.notes.push_back((plan.usage == nullptr ? "only requests were counted: "
+                                                : "the usage is that of an earlier plan: ") +
+                         usage.error().message());
+  }
   return plan;
 }
 

@@ -27,6 +27,8 @@ struct MissingInput {
   bool only_for_placing = false;  // the pods and nodes themselves are complete
   // If PodGroups are missing, this names their resource as "plural.group".
   std::string resource = {};
+  // Whole namespaces are missing, so the workloads that were read are complete.
+  bool only_other_namespaces = false;
 };
 
 // What the input says about the side effects of full nodes, beyond the fields that are decoded.

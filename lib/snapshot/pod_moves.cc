@@ -92,6 +92,21 @@ bool hasRuleAbout(const kubeapi::Pod& pod, const kubeapi::Pod& other) {
   return std::ranges::any_of(pod.spec.spread, selects);
 }
 
+bool mayRunOn(const kubeapi::PodSpec& spec, const kubeapi::Node& node) {
+  const auto has_label = [&](const auto& label) {
+    const Symbol* value = node.meta.labels.find(label.first);
+    return value != nullptr && *value == label.second;
+  };
+  const auto is_tolerated = [&](const kubeapi::Taint& taint) {
+    return taint.effect == kubeapi::TaintEffect::kPreferNoSchedule ||
+           kubeapi::tolerates(spec.tolerations, taint);
+  };
+  const auto& affinity = spec.affinity.node_required;
+  return std::ranges::all_of(spec.node_selector, has_label) &&
+         std::ranges::all_of(node.taints, is_tolerated) &&
+         (!affinity || kubeapi::matches(*affinity, node.meta.labels, node.meta.name));
+}
+
 std::string unreadDevicesOf(const kubeapi::Pod& pod, const ClusterObjects& objects) {
   const std::vector<AbsentObject> absent = absentForClaims(pod, objects);
   return absent.empty() ? "" : "the input lacks " + absent.front().text;

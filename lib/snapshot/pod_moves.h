@@ -40,6 +40,9 @@ bool dependsOnOtherPods(const kubeapi::Pod& pod);
 // Its affinity or spreading selects the labels of `other`, in whatever namespace.
 bool hasRuleAbout(const kubeapi::Pod& pod, const kubeapi::Pod& other);
 
+// Returns whether the pod's node selector, node affinity and tolerations allow the node.
+bool mayRunOn(const kubeapi::PodSpec& spec, const kubeapi::Node& node);
+
 // The nodeName of its controller's template; empty: there is none, or that was not read.
 Symbol fixedNodeOf(const kubeapi::Pod& pod, const Controllers& controllers);
 

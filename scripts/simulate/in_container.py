@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Runs `kubectl stowage simulate` in the container of scripts/simulate.sh.
+"""Runs `kubectl stowage simulate` or `check` in the container of scripts/simulate.sh.
 
-usage: in_container.py SCRIPT FOLDER SOURCE FLAG...
+usage: in_container.py SCRIPT FOLDER SOURCE VERB FLAG...
 
 SCRIPT is the name by which the user called the script, FOLDER is the user's working folder, and SOURCE names the cluster.
 Standard input is a tar archive. It has the cluster's objects in `cluster`, the user's standard input in `stdin`, and each of
@@ -42,7 +42,7 @@ def rewrite(file: pathlib.Path, replacements: dict[str, str], escape: Callable[[
 
 
 def main() -> None:
-    script, folder, source, *flags = sys.argv[1:]
+    script, folder, source, verb, *flags = sys.argv[1:]
     for each in (INPUT, OUTPUT, pathlib.Path(folder)):
         each.mkdir(parents=True, exist_ok=True)
     # The tar of macOS adds headers that GNU tar does not know, and the clock of a virtual machine may be behind.
@@ -50,15 +50,23 @@ def main() -> None:
     os.chdir(folder)
     restore_files()
 
-    command = ["kubectl-stowage", "simulate", *(["--from", str(CLUSTER)] if CLUSTER.exists() else []), *flags]
+    command = ["kubectl-stowage", verb, *(["--from", str(CLUSTER)] if CLUSTER.exists() else []), *flags]
     with open(INPUT / "stdin") as stdin, open(OUTPUT / "stdout", "w") as stdout, open(OUTPUT / "stderr", "w") as stderr:
         status = subprocess.run(command, stdin=stdin, stdout=stdout, stderr=stderr, check=False).returncode
     (OUTPUT / "status").write_text(str(status if status >= 0 else 128 - status))
 
     # The user has neither the plugin nor the saved objects, so suggested commands must call the script again.
     replacements = {f" --from {CLUSTER}": "", str(CLUSTER): source, "kubectl stowage simulate": shlex.quote(script)}
+    replacements["kubectl stowage check"] = f"{shlex.quote(script)} check"
     if CLUSTER.exists():
-        replacements |= {"add --from usage.json after saving it with:": "this must work:", " > usage.json": ""}
+        replacements |= {
+            "the files have no readable PodMetrics": "kubectl could not read it from metrics-server",
+            "add --from usage.json after saving it with:": "this must work:",
+            " > usage.json": "",
+            "the files lack": "the objects that were read lack",
+            "the files do not": "the objects that were read do not",
+            "files do not show": "this script does not read",
+        }
     is_json = (OUTPUT / "stdout").read_bytes().startswith(b"{")
     rewrite(OUTPUT / "stdout", replacements, lambda text: json.dumps(text)[1:-1] if is_json else text)
     rewrite(OUTPUT / "stderr", replacements, str)

@@ -104,6 +104,15 @@ class Files(Laptop):
         self.assertIn("more memory", self.execute(*self.QUICK, status=2).stderr)
         self.assertEqual(self.calls("run") + self.calls("rmi"), [])
 
+    def test_loads_an_image_that_the_builder_has_kept(self) -> None:
+        (self.root / "builder-keeps-images").touch()
+        self.execute(*self.QUICK)
+        self.assertEqual(["--load" in call for call in self.calls("build")], [False, True])
+
+    def test_reports_drains_and_runs_the_check(self) -> None:
+        self.assertIn(f"{shlex.quote(SCRIPT)} check", self.execute(SCRIPT, "--drain", "--from", SAMPLE).stdout)
+        self.assertIn("helm upgrade --install", self.execute(SCRIPT, "check", "--from", SAMPLE).stdout)
+
     def test_uses_the_engine_that_answers(self) -> None:
         (self.root / "docker-info-fails").touch()
         self.execute(*self.QUICK)
@@ -122,7 +131,7 @@ class Files(Laptop):
             "--context": "needs a value",
             "--html --consolidate": "needs a value",
             "--from .": "broken link. Remove or repair: ./latest",
-            "explain web": "only the flags of simulate",
+            "explain web": "and the flags of simulate",
         }.items():
             self.assertIn(message, self.execute(SCRIPT, *flags.split(), status=2).stderr)
         self.assertIn("--prices FILE", self.execute(SCRIPT, "--help").stdout)
@@ -198,6 +207,10 @@ class Cluster(Laptop):
         done = self.execute(SCRIPT, "--details")
         self.assertNotIn("autoscaler.json", done.stdout + done.stderr)
 
+    def test_prints_the_helm_command_for_the_live_cluster(self) -> None:
+        answer = self.execute(SCRIPT, "check", f"--context={self.context}").stdout
+        self.assertRegex(answer, f"helm upgrade --install .*--kube-context={self.context}")
+
     def test_gives_no_answer_without_the_budgets(self) -> None:
         self.allow("ann", "nodes,pods,namespaces")
         done = self.execute(SCRIPT, "--compare", "--as=ann", status=2)
@@ -221,7 +234,8 @@ class Cluster(Laptop):
         broken = {"metadata": {"name": "v1beta1.metrics.k8s.io"}, "spec": {**spec, "service": service}}
         self.plane.api.must("POST", "/apis/apiregistration.k8s.io/v1/apiservices", broken)
         done = self.execute(SCRIPT, "--compare", "--details")
-        self.assertIn("Usage needs metrics-server", done.stderr)
+        self.assertEqual((done.stdout + done.stderr).count("metrics-server"), 2)
+        self.assertNotIn("the files", done.stdout)
         self.assertNotIn("usage.json", done.stdout)
         self.plane.kubectl("delete", "apiservice", "v1beta1.metrics.k8s.io")
 

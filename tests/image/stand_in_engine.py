@@ -38,7 +38,8 @@ def main() -> None:
             print(image.read_text() if tag in tags else sys.exit("no such image"))
         case ["build", *options]:
             print("the progress of the build")
-            image.write_text(" ".join(value for flag, value in itertools.pairwise(options) if flag == "--tag"))
+            if "--load" in options or not (state / "builder-keeps-images").exists():
+                image.write_text(" ".join(value for flag, value in itertools.pairwise(options) if flag == "--tag"))
         case ["run", "--rm", "--interactive", "--network=none", "--env", variable, tag, *command] if tag in tags:
             places = [tempfile.mkdtemp(dir=state), plugin, ROOT / "scripts/simulate/in_container.py"]
             unshare = ["unshare", "--map-root-user", "--mount", "--net"]

@@ -28,6 +28,28 @@ def workload(name, homes, cores=0.2, gib=0.25, uses=None, kind="ReplicaSet", **s
     return [owner, *pods, *(objects.pod_metrics(pod, 0.1, uses) for pod in pods if uses)]
 
 
+def deployment(name, homes, cores=0.2, gib=0.25, strategy=None, **spec):
+    """Returns the Deployment, its ReplicaSet and its pods."""
+    template = objects.template(name, cores, gib, **spec)
+    top = objects.controller("Deployment", "shop", name, template, len(homes))
+    top["spec"]["strategy"] = strategy or {}
+    hashed = {**template, "metadata": {**template["metadata"], "labels": {"app": name, "pod-template-hash": "1a"}}}
+    owner = objects.controller("ReplicaSet", "shop", f"{name}-1a", hashed, len(homes))
+    owner["metadata"]["ownerReferences"] = objects.pod(top, name, "")["metadata"]["ownerReferences"]
+    return [top, owner, *(objects.pod(owner, f"{name}-1a-{i}", home) for i, home in enumerate(homes))]
+
+
+def budget(app, pods, wanted):
+    counts = {"expectedPods": pods, "currentHealthy": pods, "desiredHealthy": wanted}
+    return {
+        "apiVersion": "policy/v1",
+        "kind": "PodDisruptionBudget",
+        "metadata": {"name": app, "namespace": "shop"},
+        "spec": {"minAvailable": wanted, "selector": {"matchLabels": {"app": app}}},
+        "status": {**counts, "disruptionsAllowed": pods - wanted},
+    }
+
+
 def singles(**spec):
     return [item for home in SIX for item in workload(f"app-{home}", [home], **spec)]
 

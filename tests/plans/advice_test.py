@@ -68,9 +68,9 @@ class Losses(PluginTest):
         )
         items = nodes() + workload("dns", ["w0"]) + workload("web", SIX)
         self.save(items)
-        self.assertRegex(self.ask("rebalance", "--config", config)["notes"][-1], "no PodDisruptionBudget: shop/dns-0$")
+        self.assertRegex(self.ask("rebalance", "--config", config)["notes"][-1], "these pods down: shop/dns-0 ")
         self.save([*items, BUDGET])
-        self.assertNotIn("no PodDisruptionBudget", str(self.ask("rebalance", "--config", config)))
+        self.assertNotIn("shop/dns-0 (", str(self.ask("rebalance", "--config", config)))
 
     def test_the_namespace_label_waives_no_other_rule(self):
         for reason, items in {

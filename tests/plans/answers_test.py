@@ -56,6 +56,7 @@ class Answers(unittest.TestCase):
         self.assertEqual(
             [line for line in text.splitlines() if len(line) > WIDTH and not line.lstrip().startswith("kubectl ")], []
         )
+        text = re.sub(r"(?<=\d),(?=\d{3})", "", text)
         headline = " ".join(text.split("\n\n")[0].split())
         rows = {
             found[1]: (int(found[2]), float(found[3]))

@@ -88,7 +88,7 @@ class Actions(PluginTest):
         narrow, wide = (self.call("simulate", "--from", SAMPLE, columns=width) for width in ("70", ""))
         self.assertEqual(narrow.split(), wide.split())
         shown = re.findall(r"(?m)^\d\. (.*)", wide)
-        self.assertEqual(len(shown), 3)
+        self.assertEqual(len(shown), 2)
         self.assertIn(re.match(r"You can save (.*?%\))", wide)[1], shown[0])
         self.assertRegex(shown[0], "start first.* needs Stowage installed")
         self.assertRegex(shown[1], "by draining.* works without Stowage")
@@ -124,8 +124,8 @@ class Actions(PluginTest):
         self.save(full_by_memory())
         self.assertNotRegex(self.text(), "outage|single replica")
         self.save(full_by_memory() + singles(gib=0.05))
-        self.assertRegex(self.text(), "^No saving was found.* brief outage of 6 workloads")
-        self.assertRegex(self.text("--right-size"), "^You can save[^.]* brief outage")
+        self.assertRegex(self.text(), "^You can save[^.]*, if 6 workloads are down while they restart\\.")
+        self.assertRegex(self.text("--right-size"), "^You can save[^.]* 6 workloads are down")
         self.assertRegex(self.text("--allow", "brief-outage"), "^You can save[^.]* that you have allowed")
 
     def test_drains_and_resizing_have_the_same_risks(self):
@@ -140,6 +140,9 @@ class Actions(PluginTest):
 
     def test_harmless_changes_are_combined_even_if_the_plan_frees_a_node(self):
         dns = workload("dns", SIX[1:], priority=2_000_000_000, volumes=[{"name": "tmp", "emptyDir": {}}])
+        self.save(nodes(labels={objects.NODE_POOL: "default"}) + dns)
+        self.assertIn("by removing 4 of 6 worker nodes.", self.text())
+        dns = json.loads(json.dumps(dns).replace('"tmp"', '"cache"'))
         self.save(nodes(labels={objects.NODE_POOL: "default"}) + dns)
         self.assertIn("by removing 1 of 6 worker nodes.", self.text())
         dns = json.loads(json.dumps(dns).replace("shop", "kube-system")) + workload("web", SIX)
@@ -201,6 +204,10 @@ class Output(PluginTest):
         self.save(measured(full_by_memory(), 0.1, 4))
         self.text("--html", report)
         self.assertRegex(report.read_text(), "(?s)After resizing.*<ol>.*Memory requested.*Memory used")
+        self.assertRegex(report.read_text(), r"(?s)Cost today.*\$841.*Saving.*\$344.*a drain takes down.*59 %")
+        self.save(full_by_memory() + singles(gib=0.05, volumes=EMPTY_DIR))
+        self.text("--html", report)
+        self.assertIn("After resizing", report.read_text())
         self.save(nodes() + workload("web", SIX, 3.8, 15))
         self.text("--html", report)
         self.assertNotRegex(report.read_text(), "<b>After|<svg|<p>- |Savings by node pool")

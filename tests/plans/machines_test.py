@@ -153,7 +153,33 @@ class Machines(unittest.TestCase):
         items = workload("ReplicaSet", "web", ["prod0"], 1, 1, nodeSelector={"environment": "prod"})
         for name in ("prod", "test"):
             items += clouds.pool("Standard_D8s_v3", 2, IDLE, {"environment": name}, name)
-        self.assertEqual([pool["name"] for pool in pools(items)], ["environment=prod", "environment=test"])
+        names = [pool["name"] for pool in pools(items)]
+        self.assertEqual(names, ["Standard_D8s_v3 (environment=prod)", "Standard_D8s_v3 (environment=test)"])
+
+    def test_a_cheaper_type_with_a_drawback_is_named(self):
+        for kind, other in ("n2-standard-4", "n2d-standard-4"), ("Standard_D4s_v3", "Standard_D4as_v5"):
+            (pool,) = pools(clouds.pool(kind, 2, [(3.5, 14)]), "--instance-types", kind)
+            self.assertNotIn(other, pool["reason"])
+            (pool,) = pools(clouds.pool(kind, 2, [(3.5, 14)]))
+            self.assertRegex(pool["reason"], rf"^{other} costs 1\d % less, but ")
+
+    def test_ordinary_types_of_gke_reserve_less_than_shared_cores(self):
+        items = clouds.pool("e2-medium", 12, [(0.6, 1)])
+        for node in items[:12]:
+            node["status"] = {**node["status"], "allocatable": {**node["status"]["allocatable"], "cpu": "940m"}}
+        self.assertEqual(advice(items, "--instance-types", "e2-standard-2"), (4, "e2-standard-2"))
+
+    def test_the_eighth_generation_of_aws_allows_more_pods(self):
+        items = retyped(clouds.pool("m6a.xlarge", 6, [(0.01, 0.1)] * 85), "m8i.xlarge")
+        for node in items[:6]:
+            node["status"]["allocatable"]["pods"] = "110"
+        (pool,) = pools(items, "--instance-types", "m6a.xlarge")
+        self.assertNotIn("recommended", pool)
+        items = clouds.pool("m5.xlarge", 6, [(0.01, 0.1)] * 85)
+        for node in items[:6]:
+            node["status"]["allocatable"]["pods"] = "110"
+        (pool,) = pools(items, "--instance-types", "m6a.xlarge")
+        self.assertIn("allows only 58 pods by default", str(pool["warnings"]))
 
     def test_a_finished_job_can_run_again(self):
         items = clouds.pool("m6a.2xlarge", 2, IDLE)

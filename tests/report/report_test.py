@@ -30,6 +30,8 @@ document.querySelector("iframe").onload = ({target}) => {
     loaded: view.performance.getEntriesByType("resource").length + all("script, link, img").length,
     viewport: all("meta[name=viewport]").length,
     cells: all(".node").filter(cell => cell.getBoundingClientRect().width >= 4).length,
+    figures: all(".figures b").map(each => each.innerText),
+    cut: all("pre").filter(each => each.scrollWidth > each.clientWidth).length,
     curves: all("svg polyline").length,
     smallest: Math.min(...all("svg text").map(height), ...all("p, td, th").map(each => parseFloat(view.getComputedStyle(each).fontSize))),
   });
@@ -111,7 +113,7 @@ class Report(unittest.TestCase):
                 self.look(width, f"--window-size={width},2400", f"--screenshot={pictures}/{name}-{width}.png")
             with self.subTest(width=width):
                 self.assertLessEqual(seen["width"], width, "the page scrolls sideways")
-                self.assertEqual((seen["loaded"], seen["viewport"]), (0, 1))
+                self.assertEqual((seen["loaded"], seen["cut"], seen["viewport"]), (0, 0, 1))
                 self.assertGreaterEqual(seen["cells"], NODES, "each node has a cell that one can see")
                 self.assertGreaterEqual(seen["smallest"], 11, "some text is too small to read")
         return seen
@@ -123,7 +125,9 @@ class Report(unittest.TestCase):
         self.assertGreaterEqual(seen["curves"], 5)
 
     def test_the_details_are_folded_away(self):
-        text = self.check("short")["text"]
+        seen = self.check("short")
+        self.assertRegex(" | ".join(seen["figures"]), r"^unknown \| \d+ % \| 0 of 1$")
+        text = seen["text"]
         self.assertRegex(text, r"(?s)After action 1.*What you can do.*CPU requested")
         self.assertNotIn("Stowage, Consolidate", text)
 

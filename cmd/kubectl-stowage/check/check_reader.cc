@@ -145,6 +145,8 @@ void CheckReader::readPrograms() {
         textAt(item, "/metadata/annotations/meta.helm.sh~1release-namespace");
     program.is_managed_by_flux =
         !textAt(item, "/metadata/labels/helm.toolkit.fluxcd.io~1name").empty();
+    program.excluded_namespaces =
+        textAt(item, "/metadata/annotations/stowage.dev~1excluded-namespaces");
     program.image = textAt(item, "/spec/template/spec/containers/0/image");
     readLease(program);
     if (program.component == "scheduler") readPermissions(program, item);

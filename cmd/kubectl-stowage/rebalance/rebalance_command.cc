@@ -79,6 +79,7 @@ class RebalanceCommand final : public Command {
     input_.addFlags(app);
     input_.addConfigFlag(app);
     input_.wantControllers();
+    input_.wantFinishedPods();
     scheduler_.addFlags(app);
     prices_.addFlags(app);
     app.add_option("-o,--output", output_, "output format: wide or json")

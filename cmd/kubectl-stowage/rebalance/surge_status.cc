@@ -6,9 +6,9 @@
 #include "cmd/kubectl-stowage/rebalance/webhook_probe.h"
 #include "drains/blocking_pods.h"
 #include "drains/eviction_holds.h"
+#include "drains/forecast_text.h"
 #include "drains/release_roles.h"
 #include "drains/surge_capacity.h"
-#include "drains/unprotected_replicas.h"
 #include "kubeapi/decode.h"
 #include "kubeapi/event.h"
 #include "shell/command.h"
@@ -56,17 +56,14 @@ bool webhookWorks(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api
 }
 
 // Only a budget or the webhook makes a drain wait until the new pod has started.
-void noteUnprotectedReplicas(const rebalancing::MoveRules& rules, bool webhook_works,
-                             rebalancing::Plan& plan) {
-  const std::string names =
-      webhook_works ? drains::listUnheldReplicas(rules) : drains::listReplicasWithoutBudget(rules);
+void noteOutages(const rebalancing::MoveRules& rules, bool webhook_works, rebalancing::Plan& plan) {
+  const std::string names = drains::listOutages(rules, webhook_works);
   if (names.empty()) return;
   plan.notes.push_back(
-      (webhook_works
-           ? "a drain evicts these single replicas at once, because the eviction webhook cannot "
-             "hold them: "
-           : "without the eviction webhook (scheduler.evictionWebhook.enabled), a drain evicts "
-             "these single replicas at once, because they have no PodDisruptionBudget: ") +
+      (webhook_works ? "a drain takes the workloads of these pods down, because the eviction "
+                       "webhook cannot hold them: "
+                     : "without the eviction webhook (scheduler.evictionWebhook.enabled), a drain "
+                       "takes the workloads of these pods down: ") +
       names);
 }
 
@@ -78,7 +75,7 @@ base::Status addSurgeStatus(const rebalancing::MoveRules& rules, k8sclient::ApiC
   drains::DrainSummary summary;
   if (rules.config().start_first.enabled) {
     summary.webhook_works = webhookWorks(rules, api, serves_webhook, plan);
-    noteUnprotectedReplicas(rules, summary.webhook_works, plan);
+    noteOutages(rules, summary.webhook_works, plan);
   }
   for (const auto& node : snapshot.objects.all<kubeapi::Node>()) summary.add(*node);
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) summary.add(*pod);

@@ -4,13 +4,15 @@
 
 #include <cmath>
 
+#include "base/plural.h"
 #include "planning/cost/list_prices.h"
 
 namespace stowage::kubectl {
 
 std::string roundedAmount(double amount) {
   if (amount > 0 && amount < 0.1) return fmt::format("{:.1g}", amount);
-  const std::string text = fmt::format("{:.{}f}", amount, amount < 10 ? 1 : 0);
+  if (amount >= 10) return wholeAmount(amount);
+  const std::string text = fmt::format("{:.1f}", amount);
   return text.ends_with(".0") ? text.substr(0, text.size() - 2) : text;
 }
 
@@ -41,7 +43,7 @@ std::string Bill::money(const planning::Amount& amount) const {
   if (monthly < 1) return {};
   // More than three digits would suggest a precision that list prices do not have.
   const double step = std::pow(10, std::fmax(0, std::floor(std::log10(monthly)) - 2));
-  return fmt::format("about ${:.0f} a month", step * std::round(monthly / step));
+  return fmt::format("about ${} a month", wholeAmount(step * std::round(monthly / step)));
 }
 
 std::string Bill::share(const planning::Amount& amount) const {
@@ -55,6 +57,15 @@ std::string Bill::moneyAndShare(const planning::Amount& amount) const {
     return text + " (" + share(amount) + ")";
   return fmt::format("{} of the cost (including {} on nodes with a list price)", share(amount),
                      text);
+}
+
+std::string Bill::basis() const {
+  const std::string workers = base::counted(workers_.nodes, "worker node");
+  if (has_own_prices_) return workers + " at your prices";
+  if (workers_.listed_nodes == 0) return workers + "; add --prices to see money";
+  return (workers_.listed_nodes < workers_.nodes ? fmt::format("{} of ", workers_.listed_nodes)
+                                                 : "") +
+         workers + " at list prices";
 }
 
 std::string Bill::totalSentence() const {

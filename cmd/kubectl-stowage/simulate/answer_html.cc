@@ -7,7 +7,9 @@
 
 #include "base/text.h"
 #include "cmd/kubectl-stowage/simulate/amount_text.h"
+#include "cmd/kubectl-stowage/simulate/drain_answer.h"
 #include "cmd/kubectl-stowage/simulate/html_page.h"
+#include "cmd/kubectl-stowage/simulate/key_figures.h"
 #include "cmd/kubectl-stowage/simulate/short_answer.h"
 #include "cmd/kubectl-stowage/simulate/sizing_answer.h"
 #include "cmd/kubectl-stowage/simulate/utilization_section.h"
@@ -19,6 +21,7 @@ using planning::NodeLoad;
 using Look = NodeTile::Look;
 
 constexpr std::size_t kMaxPageRows = 500;
+constexpr std::size_t kMaxPageNames = 12;
 constexpr std::size_t kCurvePoints = 200;
 
 NodeTile tileOf(const NodeLoad& load, Look unused) {
@@ -73,8 +76,12 @@ void drawResizing(HtmlPage& page, const snapshot::Snapshot& snapshot,
   for (const NodeLoad& load : planning::loadsToday(snapshot.objects, snapshot.features).all())
     today[load.node] = load;
   std::vector<TileRow> rows;
+  double cost = 0;
+  double saved = 0;
   for (const std::size_t i : pools) {
     const planning::PoolSizing& pool = sizing.pools[i];
+    cost += pool.current.cost;
+    saved += pool.savedCost();
     TileRow& row = rows.emplace_back(
         TileRow{fmt::format("{}: from {} to {}", pool.name, poolShapeText(pool.current),
                             poolShapeText(pool.recommended->shape)),
@@ -82,7 +89,11 @@ void drawResizing(HtmlPage& page, const snapshot::Snapshot& snapshot,
     for (const base::Symbol& node : pool.nodes)
       row.columns[0].push_back(tileOf(today[node], Look::kEmpty));
   }
-  if (!rows.empty()) page.nodeMap({"Today", "After resizing"}, rows);
+  if (rows.empty()) return;
+  // Nodes of another type look the same in the map, so the bars have to show the saving.
+  page.bars(pools.size() == 1 ? "The cost of this pool" : "The cost of these pools",
+            {{"Today", 1}, {"After resizing", 1 - saved / cost, true}});
+  page.nodeMap({"Today", "After resizing"}, rows);
 }
 
 void drawUtilization(HtmlPage& page, const planning::Utilization& utilization) {
@@ -96,11 +107,11 @@ void drawUtilization(HtmlPage& page, const planning::Utilization& utilization) {
 }
 
 // Draws today's nodes, and gives `look` to those in `marked`.
-void drawNodes(HtmlPage& page, const snapshot::Snapshot& snapshot,
-               const std::unordered_set<base::Symbol>& marked, Look look) {
-  const auto loads = planning::loadsToday(snapshot.objects, snapshot.features).all();
+void drawLoads(HtmlPage& page, const std::vector<planning::PricedNode>& nodes,
+               const std::vector<NodeLoad>& loads, const std::unordered_set<base::Symbol>& marked,
+               Look look) {
   std::vector<TileRow> rows;
-  for (const planning::Pool& pool : poolsOf(planning::pricedNodes(snapshot.objects, {}), loads)) {
+  for (const planning::Pool& pool : poolsOf(nodes, loads)) {
     TileRow& row = rows.emplace_back(TileRow{poolTitle(pool), {{}}});
     for (const std::size_t i : pool.nodes) {
       NodeTile& tile = row.columns[0].emplace_back(tileOf(loads[i], Look::kEmpty));
@@ -108,6 +119,12 @@ void drawNodes(HtmlPage& page, const snapshot::Snapshot& snapshot,
     }
   }
   page.nodeMap({"The nodes today"}, rows);
+}
+
+void drawNodes(HtmlPage& page, const snapshot::Snapshot& snapshot,
+               const std::unordered_set<base::Symbol>& marked, Look look) {
+  const auto loads = planning::loadsToday(snapshot.objects, snapshot.features).all();
+  drawLoads(page, planning::pricedNodes(snapshot.objects, {}), loads, marked, look);
 }
 
 // Keeps as many points as a curve can show, including the first and the last.
@@ -163,7 +180,8 @@ void showSection(HtmlPage& page, const Section& section, const Answer& answer) {
   for (const std::string& line : section.lines) page.paragraph(line);
   if (!section.items.empty()) page.list(section.items, section.is_numbered);
   if (!section.commands.empty()) page.commands(section.commands);
-  std::vector<std::vector<std::string>> rows(std::min(section.rows.size(), kMaxPageRows));
+  std::vector<std::vector<std::string>> rows(
+      section.shows_all_rows ? section.rows.size() : std::min(section.rows.size(), kMaxPageRows));
   for (std::size_t i = 0; i < rows.size(); ++i) {
     for (const Cell& cell : section.rows[i]) rows[i].push_back(cell.text);
   }
@@ -184,8 +202,8 @@ void drawAnswer(HtmlPage& page, const Answer& answer, const snapshot::Snapshot& 
   if (plan != nullptr && !plan->steps.empty()) {
     drawRemovals(page, plan->saving, plan->saving.after, "After the plan");
   } else if (const planning::Saving* saving = savingOf(answer)) {
-    if (plan != nullptr || actions.empty() || actions.front().risk != planning::Risk::kNone) {
-      drawNodes(page, snapshot, {}, Look::kInUse);
+    if (plan != nullptr || actions.empty()) {
+      drawLoads(page, saving->nodes, saving->before, {}, Look::kInUse);
     } else if (actions.front().kind == planning::Action::Kind::kResize) {
       drawResizing(page, snapshot, *answer.advice.sizing, actions.front().pools);
     } else {
@@ -210,6 +228,10 @@ void drawAnswer(HtmlPage& page, const Answer& answer, const snapshot::Snapshot& 
 void showComparison(HtmlPage& page, const Outline& outline, const Answer& answer) {
   for (const Section& section : adviceSections(answer)) showSection(page, section, answer);
   showSection(page, utilizationSection(answer), answer);
+  for (Section& section : causeSections(answer.forecast, kMaxPageNames)) {
+    section.heading += " (in a drain)";
+    showSection(page, section, answer);
+  }
   showSection(page, {"What this is based on", outline.basis}, answer);
   page.notes(outline.notes);
   page.foldRest("Details: all actions, obstacles, policies and node sizes",
@@ -220,6 +242,7 @@ void showComparison(HtmlPage& page, const Outline& outline, const Answer& answer
         section.chart == Section::Chart::kUtilization || !section.commands.empty();
     if (!is_shown_above) showSection(page, section, answer);
   }
+  showSection(page, workloadTable(answer.forecast), answer);
 }
 
 }  // namespace
@@ -228,6 +251,7 @@ std::string answerHtml(const Answer& answer, const snapshot::Snapshot& snapshot)
   Outline outline = outlineOf(answer, snapshot);
   outline.basis.push_back("The objects were read at " + base::formatTime(snapshot.taken) + ".");
   HtmlPage page(outline.headline);
+  if (const auto figures = keyFiguresOf(answer); !figures.empty()) page.keyFigures(figures);
   drawAnswer(page, answer, snapshot);
   if (std::holds_alternative<planning::Comparison>(answer.found)) {
     showComparison(page, outline, answer);

@@ -5,10 +5,13 @@
 #include <nlohmann/json.hpp>
 
 #include "base/one_line.h"
+#include "cmd/kubectl-stowage/simulate/drain_answer.h"
 #include "cmd/kubectl-stowage/simulate/drain_commands.h"
 #include "cmd/kubectl-stowage/simulate/outline.h"
+#include "cmd/kubectl-stowage/simulate/risk_text.h"
 #include "cmd/kubectl-stowage/simulate/saving_actions.h"
 #include "cmd/kubectl-stowage/simulate/sizing_json.h"
+#include "drains/forecast_text.h"
 #include "planning/cost/list_prices.h"
 
 namespace stowage::kubectl {
@@ -56,12 +59,16 @@ Fields capacityFields(const planning::Capacity& capacity, const planning::Saving
 
 Fields actionFields(const planning::Action& action, const Answer& answer) {
   constexpr std::array kKinds = {"drain", "rebalance", "resize"};
-  constexpr std::array kRisks = {"none",         "interruption", "failover",
-                                 "emptyDirData", "overload",     "hostPathData"};
+  Fields hazards = Fields::object();
+  for (const auto& [hazard, workloads] : action.risks.workloads)
+    hazards[nameOfHazard(hazard)] = workloads;
   return {{"kind", kKinds.at(static_cast<std::size_t>(action.kind))},
           {"saving", amountFields(action.saved, *savingOf(answer), answer.unit)},
-          {"risk", kRisks.at(static_cast<std::size_t>(action.risk))},
-          {"needsStowage", action.needs_stowage},
+          {"risk", nameOfRisk(action.risk())},
+          {"affected", std::move(hazards)},
+          {"removedNodes",
+           listOf(action.plan.change.removed, [](const auto& node) { return node.str(); })},
+          {"needsStowage", action.needsStowage()},
           {"message", actionSentences(action, answer)},
           {"command", previewCommand(action, answer)}};
 }
@@ -273,6 +280,42 @@ Fields fieldsOf(const planning::RemovalPlan& plan) {
            })}};
 }
 
+Fields fieldsOf(const DrainReport& report) {
+  return report.installation.empty() ? Fields::object()
+                                     : Fields{{"installation", report.installation}};
+}
+
+Fields workloadFields(const drains::WorkloadForecast& row) {
+  Fields json = {{"namespace", row.pod->meta.ns.view()},
+                 {"name", row.name.view()},
+                 {"kind", row.kind.view()},
+                 {"withoutStowage", nameOfOutcome(row.without_stowage)},
+                 {"withStowage", nameOfOutcome(row.with_stowage)},
+                 {"dependsOnTiming", row.depends_on_timing}};
+  if (row.cause != drains::DrainCause::kNone) {
+    json["cause"] = nameOfCause(row.cause);
+    json["message"] = row.why;
+    if (!row.isProtected()) json["remedy"] = remedyFor(row.cause);
+  }
+  if (!row.lost_data.empty()) json["lostData"] = row.lost_data;
+  if (row.lacks_probe) json["doubts"].push_back("NoProbe");
+  if (row.starts_slowly) json["doubts"].push_back("SlowStart");
+  return json;
+}
+
+Fields forecastFields(const Answer& answer) {
+  const auto counts = [&](drains::DrainOutcome drains::WorkloadForecast::* side) {
+    const drains::DrainCounts found = countOutcomes(answer.forecast, side);
+    return Fields{{"outage", found.outages}, {"blocks", found.blocks}, {"unknown", found.unknown}};
+  };
+  Fields json = {{"drain",
+                  {{"workloads", answer.forecast.size()},
+                   {"withoutStowage", counts(&drains::WorkloadForecast::without_stowage)},
+                   {"withStowage", counts(&drains::WorkloadForecast::with_stowage)}}}};
+  if (savingOf(answer) == nullptr) json["workloads"] = listOf(answer.forecast, workloadFields);
+  return json;
+}
+
 Fields fieldsOf(const planning::RightSizing& sizing, const Answer& answer) {
   return sizingJson(sizing, answer.unit);
 }
@@ -284,6 +327,9 @@ std::string answerJson(const Answer& answer, const snapshot::Snapshot& snapshot)
   Fields json = {{"question", answer.question}};
   json.update(std::visit([&](const auto& each) { return fieldsOf(each, answer); }, answer.found));
   if (const planning::Saving* saving = savingOf(answer)) json.update(savingFields(*saving, answer));
+  if (savingOf(answer) != nullptr || std::holds_alternative<DrainReport>(answer.found) ||
+      std::holds_alternative<planning::Removal>(answer.found))
+    json.update(forecastFields(answer));
   json["input"] = inputFields(snapshot);
   json["notes"] = answer.notes;
   return base::escapeInJson(json.dump(2, ' ', false, Fields::error_handler_t::replace)) + "\n";

@@ -5,6 +5,7 @@
 #include <cctype>
 
 #include "base/one_line.h"
+#include "cmd/kubectl-stowage/simulate/drain_answer.h"
 #include "cmd/kubectl-stowage/simulate/outline.h"
 #include "cmd/kubectl-stowage/simulate/short_answer.h"
 
@@ -31,9 +32,11 @@ std::string sectionTableText(const Section& section, bool colours, std::size_t w
     for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   }
   Table table(head);
-  for (std::size_t i = 0; i < std::min(section.rows.size(), kMaxAnswerRows); ++i)
-    table.add(section.rows[i]);
-  return table.text("", colours, width) + rowsNotShown(section.rows.size());
+  for (std::size_t i = 0; i < section.rows.size(); ++i) {
+    if (i < kMaxAnswerRows || section.shows_all_rows) table.add(section.rows[i]);
+  }
+  return table.text("", colours, width) +
+         (section.shows_all_rows ? "" : rowsNotShown(section.rows.size()));
 }
 
 std::string sectionText(const Section& section, bool colours, std::size_t table_width) {
@@ -55,10 +58,24 @@ std::string sectionText(const Section& section, bool colours, std::size_t table_
 }  // namespace
 
 std::string answerText(const Answer& answer, const snapshot::Snapshot& snapshot, bool colours) {
+  if (std::holds_alternative<DrainReport>(answer.found) && !answer.invocation.details)
+    return outlineText(shortDrainOutlineOf(answer, snapshot), colours);
   const bool is_short =
       std::holds_alternative<planning::Comparison>(answer.found) && !answer.invocation.details;
   return outlineText(is_short ? shortOutlineOf(answer, snapshot) : outlineOf(answer, snapshot),
                      colours);
+}
+
+std::size_t screenLinesOf(const Outline& outline) {
+  constexpr std::size_t kColumns = 80;
+  std::size_t lines = 0;
+  std::size_t column = 0;
+  for (const char c : fitted(outlineText(outline, false, kColumns), kColumns)) {
+    if (c != '\n' && ++column <= kColumns) continue;
+    ++lines;
+    column = 0;
+  }
+  return lines;
 }
 
 std::string outlineText(const Outline& outline, bool colours, std::size_t table_width) {

@@ -35,6 +35,11 @@ body{font:16px/1.5 system-ui,sans-serif;color:var(--ink);background:var(--paper)
 max-width:62rem;margin:0 auto;padding:1rem;overflow-wrap:break-word}
 h1{font-size:1.55rem;line-height:1.3}h2{font-size:1.1rem;margin-top:2rem}
 li{margin:.3rem 0}summary{margin-top:2rem;font-weight:600;cursor:pointer}
+.figures{display:grid;grid-template-columns:repeat(auto-fit,minmax(13rem,1fr));gap:.8rem}
+.figures div{border:1px solid var(--faint);border-radius:6px;padding:.6rem .9rem}
+.figures dd{margin:0;color:var(--soft);font-size:.9rem}
+.figures b{display:block;font-size:1.9rem;line-height:1.25;color:var(--ink)}
+pre{white-space:pre-wrap;overflow-wrap:anywhere}
 .wide{overflow-x:auto}table{border-collapse:collapse}
 th,td{text-align:left;padding:.3rem .8rem .3rem 0;border-bottom:1px solid var(--faint);
 vertical-align:top}td.n,th.n{text-align:right;white-space:nowrap}
@@ -86,7 +91,7 @@ std::string escaped(std::string_view text) {
 }
 
 bool isNumber(std::string_view text) {
-  return !text.empty() && text.find_first_not_of("0123456789.,% ") == std::string_view::npos;
+  return !text.empty() && text.find_first_not_of("0123456789.,%/ ") == std::string_view::npos;
 }
 
 // The domain is the same for all nodes, so it is left out. Long names wrap in their tile.
@@ -126,6 +131,16 @@ HtmlPage::HtmlPage(std::string_view title) {
                       escaped(title), kStyle);
 }
 
+HtmlPage& HtmlPage::keyFigures(const std::vector<KeyFigure>& figures) {
+  body_ += "<dl class=\"figures\">\n";
+  for (const KeyFigure& each : figures) {
+    body_ += fmt::format("<div><dt>{}</dt><dd><b>{}</b>{}</dd></div>\n", escaped(each.title),
+                         escaped(each.value), escaped(each.remark));
+  }
+  body_ += "</dl>\n";
+  return *this;
+}
+
 HtmlPage& HtmlPage::heading(std::string_view text) {
   body_ += "<h2>" + escaped(text) + "</h2>\n";
   return *this;
@@ -150,7 +165,7 @@ HtmlPage& HtmlPage::foldRest(std::string_view title, bool open) {
 }
 
 HtmlPage& HtmlPage::commands(const std::vector<std::string>& lines) {
-  body_ += "<pre class=\"wide\" tabindex=\"0\">";
+  body_ += "<pre>";
   for (const std::string& line : lines) body_ += escaped(line) + "\n";
   body_ += "</pre>\n";
   return *this;

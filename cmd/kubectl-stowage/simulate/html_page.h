@@ -34,6 +34,13 @@ struct Bar {
   bool highlighted = false;
 };
 
+// A number that stands out at the top of a page.
+struct KeyFigure {
+  std::string title;
+  std::string value;
+  std::string remark;
+};
+
 struct Axis {
   std::string name;
   double end = 0;  // Every axis begins at 0.
@@ -49,6 +56,7 @@ class HtmlPage {
  public:
   explicit HtmlPage(std::string_view title);
 
+  HtmlPage& keyFigures(const std::vector<KeyFigure>& figures);
   HtmlPage& heading(std::string_view text);
   HtmlPage& paragraph(std::string_view text);
   HtmlPage& list(const std::vector<std::string>& items, bool numbered);

@@ -7,7 +7,9 @@
 #include <set>
 #include <unordered_set>
 
+#include "cmd/kubectl-stowage/simulate/drain_answer.h"
 #include "cmd/kubectl-stowage/simulate/sizing_answer.h"
+#include "drains/forecast_text.h"
 #include "shell/command.h"
 
 namespace stowage::kubectl {
@@ -78,15 +80,24 @@ Outline outlineOf(const planning::Fit& fit, const Answer& /*answer*/) {
 
 Section obstacleSection(const std::string& heading, const std::vector<planning::Obstacle>& pods) {
   if (pods.empty()) return {};
-  Section section{heading,
-                  {fmt::format("{} {}:", heading, counted(pods.size(), "pod"))},
-                  {"Pod", "Node", "Why"}};
-  section.heading += " these pods";
+  Section section{.heading = heading, .columns = {"Pod", "Node", "Why"}, .has_title = true};
   for (const planning::Obstacle& each : pods) {
     section.rows.push_back({kubeapi::objectKey(each.pod->meta),
                             each.pod->spec.node_name.str(),
                             {each.why, Tint::kCare}});
   }
+  return section;
+}
+
+Section outageSection(drains::DrainForecast forecast) {
+  std::erase_if(forecast, [](const drains::WorkloadForecast& each) {
+    return each.cause == drains::DrainCause::kNone ||
+           each.cause == drains::DrainCause::kAlreadyDown;
+  });
+  Section section = workloadTable(forecast);
+  section.heading = "Workloads that have an outage or block the drain";
+  section.has_title = true;
+  section.shows_all_rows = false;
   return section;
 }
 
@@ -100,15 +111,20 @@ Outline outlineOf(const planning::Removal& removal, const Answer& answer) {
         {kubeapi::objectKey(move.pod->meta), move.from.str(),
          move.to.empty() ? Cell("none: " + move.why, Tint::kBad) : Cell(move.to.str())});
   }
-  return {fmt::format("{} {} be removed: {}{} of {} pods that have to move find another node.",
-                      removal.nodes.size() == 1 ? removal.nodes.front().str()
-                                                : counted(removal.nodes.size(), "node"),
-                      exitCodeOf(answer) == 0 ? "can" : "cannot",
-                      removal.obstacles.empty() ? "" : "a drain would stop, and ",
-                      moves.size() - removal.unplaced, moves.size()),
-          {obstacleSection("Pods that would block a drain", removal.obstacles),
-           obstacleSection("Pods that a drain would harm", removal.losses), std::move(moving)},
-          {"The rules are those of kubectl drain --ignore-daemonsets."}};
+  Outline outline{
+      fmt::format("{} {} be removed: {}{} of {} pods that have to move find another node.",
+                  removal.nodes.size() == 1 ? removal.nodes.front().str()
+                                            : counted(removal.nodes.size(), "node"),
+                  exitCodeOf(answer) == 0 ? "can" : "cannot",
+                  removal.obstacles.empty() ? "" : "a drain would stop, and ",
+                  moves.size() - removal.unplaced, moves.size()),
+      {obstacleSection("Pods that would block a drain", removal.obstacles),
+       obstacleSection("Pods that a drain would harm", removal.losses),
+       outageSection(answer.forecast), std::move(moving)},
+      {"The rules are those of kubectl drain --ignore-daemonsets."}};
+  if (countOutcomes(answer.forecast, &drains::WorkloadForecast::without_stowage).outages > 0)
+    outline.lead = {"The drain " + drains::describeOutages(answer.forecast) + "."};
+  return outline;
 }
 
 Outline outlineOf(const Withheld& withheld, const Answer& /*answer*/) {

@@ -27,7 +27,8 @@ struct Section {
   bool is_numbered = false;
   std::vector<std::string> closing_lines = {};
   enum class Chart : std::uint8_t { kNone, kUtilization, kPolicies };
-  Chart chart = Chart::kNone;  // Only the HTML report draws it.
+  Chart chart = Chart::kNone;   // Only the HTML report draws it.
+  bool shows_all_rows = false;  // Otherwise a long table is cut off.
 
   [[nodiscard]] bool empty() const {
     return lines.empty() && items.empty() && commands.empty() && rows.empty() &&
@@ -50,6 +51,9 @@ Outline outlineOf(const planning::RemovalPlan& plan, const Answer& answer);
 
 std::string outlineText(const Outline& outline, bool colours = false,
                         std::size_t table_width = lineWidth());
+
+// Counts the lines on a screen of 80 columns, so that every terminal gets the same content.
+std::size_t screenLinesOf(const Outline& outline);
 
 // Lists what the input lacks, the notes of the answer, and the commands that complete the input.
 std::vector<std::string> notesOf(const Answer& answer, const snapshot::Snapshot& snapshot);

@@ -72,8 +72,10 @@ std::optional<MissingInput> whyWithheld(const Question& question,
                                         const snapshot::Snapshot& snapshot) {
   if (const auto* fit = std::get_if<FitQuestion>(&question)) return whyNotSimulated(*fit, snapshot);
   const std::vector<MissingInput>& missing = snapshot.input.missing;
-  const auto fatal =
-      std::ranges::find(missing, MissingInput::Effect::kNoAnswer, &MissingInput::effect);
+  const auto fatal = std::ranges::find_if(missing, [&](const MissingInput& each) {
+    return each.effect == MissingInput::Effect::kNoAnswer &&
+           !(each.only_other_namespaces && std::holds_alternative<DrainQuestion>(question));
+  });
   if (fatal != missing.end()) return *fatal;
   const auto* removal = std::get_if<RemoveQuestion>(&question);
   return removal != nullptr ? missingOn(removal->nodes, snapshot) : std::nullopt;
@@ -95,6 +97,8 @@ void addAdvice(const planning::SavingScope& scope, const simulation::Policy* pol
   advice.actions = planning::rankActions({scope, saving, advice.next_steps,
                                           offers_rebalancer ? &advice.rebalancer.plan : nullptr,
                                           advice.sizing ? &*advice.sizing : nullptr});
+  if (const auto& together = advice.next_steps.together)
+    advice.combined = planning::actionOfPlan(*together, scope);
 }
 
 void answerCompare(const CompareQuestion& question, const snapshot::Snapshot& snapshot,
@@ -109,7 +113,7 @@ void answerCompare(const CompareQuestion& question, const snapshot::Snapshot& sn
     comparison = planning::compare(snapshot, question.options, progress, question.threads);
   }
   answer.notes = comparison.saving.notes;
-  if (question.sizing && planning::isSmallEnoughToPlanAgain(scope)) {
+  if (question.sizing && planning::isQuickToSize(scope)) {
     answer.advice.sizing = planning::rightSize(scope, *question.sizing, progress);
     for (const std::string& note : answer.advice.sizing->notes) {
       if (std::ranges::count(answer.notes, note) == 0) answer.notes.push_back(note);
@@ -117,6 +121,7 @@ void answerCompare(const CompareQuestion& question, const snapshot::Snapshot& sn
   }
   addAdvice(scope, nullptr, comparison.saving, comparison.kept, question.advice, progress,
             answer.advice);
+  answer.forecast = forecastWithWebhook(snapshot);
   answer.found = std::move(comparison);
 }
 
@@ -129,6 +134,7 @@ void answerConsolidate(const ConsolidateQuestion& question, const snapshot::Snap
   answer.notes = plan.saving.notes;
   answer.notes.insert(answer.notes.end(), plan.drain_notes.begin(), plan.drain_notes.end());
   if (plan.placed_by != nullptr) answer.placed_by = plan.placed_by->title;
+  answer.forecast = forecastWithWebhook(snapshot);
   answer.found = std::move(plan);
 }
 
@@ -136,7 +142,8 @@ void answerConsolidate(const ConsolidateQuestion& question, const snapshot::Snap
 
 base::Result<Answer> answer(const Question& question, const snapshot::Snapshot& snapshot,
                             const simulation::Policy* policy, const snapshot::Progress& progress) {
-  constexpr std::array kNames = {"compare", "fit", "removeNodes", "consolidate", "rightSize"};
+  constexpr std::array kNames = {"compare",     "fit",       "removeNodes",
+                                 "consolidate", "rightSize", "drain"};
   Answer result{kNames.at(question.index()), {}};
   result.advice.autoscaler = planning::nodeAutoscalerOf(snapshot);
   result.advice.has_autopilot_nodes =
@@ -155,11 +162,14 @@ base::Result<Answer> answer(const Question& question, const snapshot::Snapshot& 
     auto removal = planning::removeNodes(snapshot, drain->nodes, policy, drain->options, progress);
     if (!removal) return base::fail(removal.error());
     result.notes = removal->notes;
+    result.forecast = forecastWithWebhook(snapshot, removal->nodes);
     result.found = std::move(*removal);
   } else if (const auto* resize = std::get_if<RightSizeQuestion>(&question)) {
     auto sizing = planning::rightSize({snapshot, resize->options}, resize->sizing, progress);
     result.notes = sizing.notes;
     result.found = std::move(sizing);
+  } else if (const auto* upgrade = std::get_if<DrainQuestion>(&question)) {
+    result.found = answerDrain(*upgrade, snapshot, result.forecast);
   } else {
     answerConsolidate(std::get<ConsolidateQuestion>(question), snapshot, policy, progress, result);
   }
@@ -171,7 +181,8 @@ int exitCodeOf(const Answer& answer) {
   if (const auto* fit = std::get_if<planning::Fit>(&answer.found)) return fit->unplaced > 0 ? 1 : 0;
   if (const auto* removal = std::get_if<planning::Removal>(&answer.found))
     return removal->unplaced > 0 || !removal->obstacles.empty() ? 1 : 0;
-  return 0;
+  const auto* report = std::get_if<DrainReport>(&answer.found);
+  return report != nullptr && report->blocks_today ? 1 : 0;
 }
 
 const planning::Saving* savingOf(const Answer& answer) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "cmd/kubectl-stowage/money.h"
+#include "cmd/kubectl-stowage/simulate/drain_question.h"
 #include "cmd/kubectl-stowage/simulate/rebalancer_estimate.h"
 #include "planning/cost/utilization.h"
 #include "planning/questions/actions.h"
@@ -58,7 +59,7 @@ struct RightSizeQuestion {
   planning::SizingOptions sizing = {};
 };
 using Question = std::variant<CompareQuestion, FitQuestion, RemoveQuestion, ConsolidateQuestion,
-                              RightSizeQuestion>;
+                              RightSizeQuestion, DrainQuestion>;
 
 // The input lacks so much that any answer would be a guess.
 struct Withheld {
@@ -73,7 +74,8 @@ struct SavingAdvice {
   planning::NodeAutoscaler autoscaler = planning::NodeAutoscaler::kNone;
   bool has_autopilot_nodes = false;
   std::optional<planning::RightSizing> sizing = {};
-  std::vector<planning::Action> actions = {};  // The best comes first.
+  std::vector<planning::Action> actions = {};     // The best comes first.
+  std::optional<planning::Action> combined = {};  // This is NextSteps::together.
 };
 
 using FlagValues = std::vector<std::pair<std::string, std::string>>;
@@ -90,13 +92,14 @@ struct Invocation {
 struct Answer {
   const char* question = "";  // This is its name in JSON.
   std::variant<Withheld, planning::Comparison, planning::Fit, planning::Removal,
-               planning::RemovalPlan, planning::RightSizing>
+               planning::RemovalPlan, planning::RightSizing, DrainReport>
       found;
   std::vector<std::string> notes = {};  // The notes on missing input are in the snapshot instead.
   std::string placed_by = {};           // This names the scheduler that a plan assumes.
   PriceUnit unit = {};
   SavingAdvice advice = {};
   Invocation invocation = {};
+  drains::DrainForecast forecast = {};  // It is empty for -f and --right-size.
 };
 
 // If `policy` is null, the question chooses its default. A comparison ignores the policy.

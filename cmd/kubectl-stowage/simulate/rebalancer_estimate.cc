@@ -82,7 +82,8 @@ void addEffectsOfMoves(const rebalancing::Plan& plan, const planning::SavingScop
     }
   }
   effects.after = loads.all();
-  effects.overloads_cpu =
+  effects.change = planning::changeOf(plan.steps, snapshot.objects);
+  effects.change.overloads =
       !planning::targetsShortOfCpu(snapshot, planning::targetsByUid(plan.steps)).empty();
 }
 

@@ -16,7 +16,7 @@ std::string actionSummary(const planning::Action& action, const Answer& answer);
 std::string actionSentences(const planning::Action& action, const Answer& answer);
 Section actionSection(const std::vector<planning::Action>& actions, const Answer& answer);
 // Says what all changes together would save.
-std::string combinedSentence(const planning::NextStep& step, const Answer& answer);
+std::string combinedSentence(const planning::Action& action, const Answer& answer);
 
 // Returns the command that shows the action in detail, for the same cluster and options.
 std::string previewCommand(const planning::Action& action, const Answer& answer);

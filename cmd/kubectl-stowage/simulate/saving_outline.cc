@@ -8,6 +8,7 @@
 #include <unordered_set>
 
 #include "cmd/kubectl-stowage/simulate/amount_text.h"
+#include "cmd/kubectl-stowage/simulate/drain_answer.h"
 #include "cmd/kubectl-stowage/simulate/drain_commands.h"
 #include "cmd/kubectl-stowage/simulate/outline.h"
 #include "cmd/kubectl-stowage/simulate/saving_actions.h"
@@ -125,7 +126,7 @@ Section largestObstacleSection(const Answer& answer) {
   constexpr std::size_t kMaxObstacles = 3;
   return {.heading = "The largest obstacles",
           .has_title = true,
-          .items = obstacleSentences(relevantObstacles(answer), kMaxObstacles)};
+          .items = obstacleSentences(answer, kMaxObstacles)};
 }
 
 Section blockerSection(const Saving& saving) {
@@ -250,8 +251,8 @@ Section allActionsSection(const Answer& answer) {
   section.has_title = !actions.empty();
   std::vector<std::string>& lines = section.closing_lines;
   lines = remarksOnActions(answer);
-  if (const auto& together = answer.advice.next_steps.together)
-    lines.insert(lines.begin(), combinedSentence(*together, answer));
+  if (const auto& combined = answer.advice.combined)
+    lines.insert(lines.begin(), combinedSentence(*combined, answer));
   if (std::ranges::any_of(actions,
                           [](const auto& each) { return !each.plan.outage_namespaces.empty(); }))
     lines.push_back(fmt::format("To allow outages in a namespace, label it {}=true.",
@@ -302,6 +303,7 @@ Outline outlineOf(const planning::Comparison& comparison, const Answer& answer) 
   }
   Outline outline = outlineWithHeadline(saving, answer);
   outline.sections = {poolSection(saving, answer.unit)};
+  if (!answer.forecast.empty()) outline.lead.push_back(drainSentence(answer.forecast));
   if (saving.workers.nodes == 0) return outline;
   outline.lead.push_back(placementSentence(comparison, answer));
   outline.sections = {utilizationSection(answer),       allActionsSection(answer),

@@ -54,7 +54,9 @@ ObstacleText obstacleTextOf(const SavingObstacle& obstacle) {
     case Cause::kBudget:
       return {"whose PodDisruptionBudget allows no eviction", "Let it allow one, or add a replica"};
     case Cause::kOptOut:
-      return {"with an annotation against evictions", "Remove it, or keep such pods on few nodes"};
+      return {"with an annotation against evictions",
+              "If it only prevents outages of single replicas, Stowage's eviction webhook can "
+              "replace it (docs/guides/savings.md). Otherwise keep such pods on few nodes"};
     case Cause::kNodeOptOut:
       return {"An annotation against scale-down", "Remove it where it is no longer needed"};
     case Cause::kLocalVolume:
@@ -140,16 +142,14 @@ std::string autoscalerSentences(const Answer& answer) {
   const std::vector<planning::Action>& actions = answer.advice.actions;
   const auto drain =
       std::ranges::find(actions, planning::Action::Kind::kDrain, &planning::Action::kind);
-  if (drain == actions.end() || drain->risk > planning::Risk::kFailover) return text;
+  if (drain == actions.end() || drain->risk() > planning::Risk::kFailover) return text;
   return fmt::format(
       "{} It may save as much as the drains by itself {}{}.", text,
       autoscalerSettingFor(drain->plan, answer),
-      drain->needs_stowage
+      drain->needsStowage()
           ? ". Without Stowage's eviction webhook, single replicas would then have outages"
           : "");
 }
-
-}  // namespace
 
 std::vector<SavingObstacle> relevantObstacles(const Answer& answer) {
   const Saving& saving = *savingOf(answer);
@@ -159,16 +159,38 @@ std::vector<SavingObstacle> relevantObstacles(const Answer& answer) {
                                                        : steps.remaining_obstacles;
 }
 
-std::string savingHeadline(const Answer& answer) {
+void addRemarksOn(const planning::Action& action, std::vector<std::string>& lines) {
+  if (action.risks.has(planning::Hazard::kMaxReplicas)) {
+    const auto& names = action.risks.workloads.at(planning::Hazard::kMaxReplicas);
+    lines.push_back(
+        fmt::format("Afterwards, the HorizontalPodAutoscaler of {} needs more nodes to "
+                    "reach its maxReplicas.",
+                    input::firstFewNames({names.begin(), names.end()})));
+  }
+  if (!action.unpriced_nodes.empty())
+    lines.push_back(fmt::format("The amount leaves out removed nodes that have no list price: {}.",
+                                input::firstFewNames(action.unpriced_nodes)));
+}
+
+}  // namespace
+
+const planning::Action* headlineAction(const Answer& answer) {
   const bool shows_plan = std::holds_alternative<planning::RemovalPlan>(answer.found);
   for (const planning::Action& action : answer.advice.actions) {
-    if (shows_plan ? action.isPlainDrain() : action.risk == planning::Risk::kNone)
-      return fmt::format("You can save {} {}.", Bill(answer).moneyAndShare(action.saved),
-                         actionSummary(action, answer));
+    if (shows_plan ? action.isPlainDrain() : action.risk() <= planning::Risk::kInterruption)
+      return &action;
   }
+  return nullptr;
+}
+
+std::string savingHeadline(const Answer& answer) {
+  if (const planning::Action* action = headlineAction(answer))
+    return fmt::format("You can save {} {}.", Bill(answer).moneyAndShare(action->saved),
+                       actionSummary(*action, answer));
   if (!answer.advice.actions.empty())
-    return shows_plan ? "No node can be removed without one of the changes below."
-                      : "No saving was found without an outage or another risk.";
+    return std::holds_alternative<planning::RemovalPlan>(answer.found)
+               ? "No node can be removed without one of the changes below."
+               : "No saving was found without a risk to data, capacity or failover.";
   if (answer.advice.has_autopilot_nodes && savingOf(answer)->workers.nodes == 0)
     return kAutopilotHeadline;
   return fmt::format("No node can be removed: {}.", whyNothingIsSaved(answer));
@@ -180,6 +202,11 @@ std::vector<std::string> remarksOnActions(const Answer& answer) {
     lines.push_back(autoscalerSentences(answer));
   const Saving* saving = savingOf(answer);
   if (saving == nullptr) return lines;
+  if (const planning::Action* action = headlineAction(answer)) {
+    addRemarksOn(*action, lines);
+  } else if (!answer.advice.actions.empty()) {
+    addRemarksOn(answer.advice.actions.front(), lines);
+  }
   std::vector<std::string> unready;
   for (const planning::PricedNode& node : saving->nodes) {
     if (node.stays == Cause::kNodeNotReady) unready.push_back(node.name.str());
@@ -208,7 +235,7 @@ std::string rebalancerSentence(const Answer& answer) {
       freed.nodes == 0 ? "nothing" : Bill(answer).moneyAndShare(planning::amountOf(freed)));
   if (freed.nodes > 0 && answer.invocation.has_own_prices)
     text += " if you give it the same prices (--price-values)";
-  if (plan.overloads_cpu) text += ", but overloads the CPU of nodes";
+  if (plan.change.overloads) text += ", but overloads the CPU of nodes";
   if (answer.advice.autoscaler != planning::NodeAutoscaler::kNone)
     return fmt::format("{}. Leave it off, and let {} consolidate (docs/guides/savings.md).", text,
                        autoscalerName(answer.advice.autoscaler));
@@ -239,13 +266,14 @@ std::string placementSentence(const planning::Comparison& comparison, const Answ
   return text + (empty.nodes > 0 && saving.freed.nodes > 0 ? ". It overlaps with the plan." : ".");
 }
 
-std::vector<std::string> obstacleSentences(const std::vector<SavingObstacle>& obstacles,
-                                           std::size_t count) {
+std::vector<std::string> obstacleSentences(const Answer& answer, std::size_t count) {
   std::vector<std::string> lines;
-  for (const SavingObstacle& obstacle : obstacles) {
+  for (const SavingObstacle& obstacle : relevantObstacles(answer)) {
     if (lines.size() == count) break;
     const auto [what, remedy] = obstacleTextOf(obstacle);
-    const std::string nodes = counted(obstacle.kept.nodes, "node");
+    std::string nodes = counted(obstacle.kept.nodes, "node");
+    const std::string money = Bill(answer).money(planning::amountOf(obstacle.kept));
+    if (obstacle.cause == Cause::kOptOut && !money.empty()) nodes += " (" + money + ")";
     std::string line;
     if (obstacle.workloads == 0) {
       line += fmt::format("{} keeps {}.", what, nodes);

@@ -8,6 +8,8 @@
 
 namespace stowage::kubectl {
 
+// Returns the action that the headline offers, or null.
+const planning::Action* headlineAction(const Answer& answer);
 // States the saving, or the reason why there is none.
 std::string savingHeadline(const Answer& answer);
 // Explains why no node counts as a worker on GKE Autopilot.
@@ -19,10 +21,8 @@ std::vector<std::string> remarksOnActions(const Answer& answer);
 std::string rebalancerSentence(const Answer& answer);
 // Says what Stowage's placement saves as pods are recreated.
 std::string placementSentence(const planning::Comparison& comparison, const Answer& answer);
-// Leaves out the obstacles whose removal is known not to help.
-std::vector<planning::SavingObstacle> relevantObstacles(const Answer& answer);
-// Describes the first `count` obstacles, each with its remedy.
-std::vector<std::string> obstacleSentences(const std::vector<planning::SavingObstacle>& obstacles,
-                                           std::size_t count);
+// Describes the first `count` obstacles, each with its remedy. It leaves out those whose removal is
+// known not to help.
+std::vector<std::string> obstacleSentences(const Answer& answer, std::size_t count);
 
 }  // namespace stowage::kubectl

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "cmd/kubectl-stowage/simulate/amount_text.h"
+#include "cmd/kubectl-stowage/simulate/drain_answer.h"
 #include "cmd/kubectl-stowage/simulate/saving_actions.h"
 #include "cmd/kubectl-stowage/simulate/saving_sentences.h"
 #include "cmd/kubectl-stowage/simulate/utilization_section.h"
@@ -12,22 +13,9 @@
 namespace stowage::kubectl {
 namespace {
 
-// The length is measured for this screen, so that every terminal gets the same content.
 constexpr std::size_t kScreenLines = 24;
-constexpr std::size_t kScreenColumns = 80;
 constexpr std::size_t kMaxShortPools = 4;
 constexpr std::size_t kMaxShortReasons = 2;
-
-std::size_t screenLinesOf(const Outline& outline) {
-  std::size_t lines = 0;
-  std::size_t column = 0;
-  for (const char c : fitted(outlineText(outline, false, kScreenColumns), kScreenColumns)) {
-    if (c != '\n' && ++column <= kScreenColumns) continue;
-    ++lines;
-    column = 0;
-  }
-  return lines;
-}
 
 std::vector<std::string> whyPoolsKeepTheirSize(const Answer& answer, std::size_t count) {
   std::vector<std::string> lines;
@@ -42,7 +30,7 @@ std::vector<std::string> whyPoolsKeepTheirSize(const Answer& answer, std::size_t
 Section reasonSection(const Answer& answer) {
   Section section{.heading = "What prevents a saving",
                   .has_title = true,
-                  .items = obstacleSentences(relevantObstacles(answer), 1)};
+                  .items = obstacleSentences(answer, 1)};
   for (std::string& line : whyPoolsKeepTheirSize(answer, kMaxShortReasons))
     section.items.push_back(std::move(line));
   return section;
@@ -70,7 +58,7 @@ Section nextCommandSection(const Answer& answer) {
       .commands = {previewCommand(actions.empty() ? planning::Action() : actions.front(), answer)},
       .has_title = true};
   if (!actions.empty())
-    section.heading = actions.front().risk < planning::Risk::kEmptyDirData
+    section.heading = actions.front().risk() < planning::Risk::kEmptyDirData
                           ? "Next, preview action 1"
                           : "Next, see what action 1 would put at risk";
   return section;
@@ -82,7 +70,7 @@ std::vector<Section> adviceSections(const Answer& answer) {
   const auto actions = planning::bestActions(answer.advice.actions, workers);
   Section advice = actions.empty() ? reasonSection(answer) : actionSection(actions, answer);
   advice.closing_lines = remarksOnActions(answer);
-  if (!actions.empty() && actions.front().risk != planning::Risk::kNone) {
+  if (!actions.empty() && actions.front().risk() > planning::Risk::kInterruption) {
     for (std::string& line : whyPoolsKeepTheirSize(answer, 1))
       advice.closing_lines.push_back(std::move(line));
   }
@@ -104,6 +92,12 @@ Outline shortOutlineOf(const Answer& answer, const snapshot::Snapshot& snapshot)
         inputSentence(snapshot, true), omitted > 0 ? counted(omitted, "more note") : "more")};
   };
   write_basis();
+  if (!answer.forecast.empty()) outline.lead = {drainSentence(answer.forecast)};
+  // A third action is the least useful part of a full screen.
+  for (Section& section : outline.sections) {
+    if (section.is_numbered && section.items.size() > 2 && screenLinesOf(outline) > kScreenLines)
+      section.items.pop_back();
+  }
   for (const std::string& note : notes) {
     if (std::ranges::count(outline.notes, note) > 0) continue;
     outline.notes.push_back(note);

@@ -61,10 +61,11 @@ std::string noNodeHasLabels(const std::string& flag) {
 CommandText SimulateCommand::text() const {
   return {
       "simulate",
-      "show what Stowage would save, which nodes can be removed, and whether a manifest fits",
+      "show what Stowage would save, what a drain takes down, and whether a manifest fits",
       "Examples:\n"
       "  kubectl stowage simulate                        # what can you save, and how?\n"
       "  kubectl stowage simulate --prices prices.csv --html report.html\n"
+      "  kubectl stowage simulate --drain                # what does an upgrade take down?\n"
       "  kubectl stowage simulate --consolidate          # which nodes can be removed?\n"
       "  kubectl stowage simulate --right-size           # would other node sizes cost less?\n"
       "  kubectl stowage simulate -f job.yaml            # does it fit, and how many more would?\n"
@@ -84,6 +85,9 @@ void SimulateCommand::addFlags(CLI::App& app) {
   app.add_flag("--compare", compare_, "show what you can save, and how (the default)")
       ->check(program::trueOrFalse());
   app.add_flag("--consolidate", consolidate_, "plan which nodes to remove for the lowest cost")
+      ->check(program::trueOrFalse());
+  app.add_flag("--drain", drains_all_,
+               "show what happens to each workload if all nodes are drained")
       ->check(program::trueOrFalse());
   addSizingFlags(app);
   manifests_.addFlags(app);
@@ -136,8 +140,8 @@ void SimulateCommand::addFlags(CLI::App& app) {
   app.add_option("--html", html_, "also write an HTML report with charts to this file")
       ->type_name("FILE");
   addAdviceFlags(app);
-  program::hideRareFlags(app, {"--consolidate", "--right-size", "--filename", "--remove-node",
-                               "--from", "--prices", "--allow", "--html", "--output"});
+  program::hideRareFlags(app, {"--drain", "--consolidate", "--right-size", "--filename",
+                               "--remove-node", "--from", "--prices", "--html", "--output"});
 }
 
 void SimulateCommand::addSizingFlags(CLI::App& app) {
@@ -165,7 +169,7 @@ std::string SimulateCommand::validateSizingFlags() {
 
 void SimulateCommand::addAdviceFlags(CLI::App& app) {
   app.add_flag("--details", invocation_.details,
-               "also show all actions, the policies, the blocking pods and all notes")
+               "also show all actions, policies, blocking pods, workloads and notes")
       ->check(program::trueOrFalse());
   app.add_option("--allow-brief-outage", outage_namespaces_,
                  "let single replicas move, as if these namespaces had the label "
@@ -190,8 +194,12 @@ void SimulateCommand::addAdviceFlags(CLI::App& app) {
 }
 
 std::string SimulateCommand::validateAdviceFlags() {
-  if ((invocation_.details || !allowed_.empty() || !outage_namespaces_.empty()) &&
-      (manifests_.given() || !nodes_.empty() || price_template_))
+  // The answers about drains show the outcome with and without start-first anyway.
+  const bool is_about_drain = drains_all_ || !nodes_.empty();
+  if (is_about_drain) std::erase(allowed_, "start-first");
+  const bool allows = !allowed_.empty() || !outage_namespaces_.empty();
+  if (((invocation_.details && !drains_all_) || allows) &&
+      (manifests_.given() || is_about_drain || price_template_))
     return "--details, --allow and --allow-brief-outage apply only to --compare and --consolidate";
   for (const std::string& name : allowed_) {
     const auto change = changeNamed(name);
@@ -214,7 +222,7 @@ std::string SimulateCommand::validateAdviceFlags() {
 
 // Adds the usage and the spot nodes, and checks the names that only the cluster can confirm.
 base::Status SimulateCommand::completeSnapshot(Session& session, snapshot::Snapshot& snapshot) {
-  if (!manifests_.given() && !price_template_)
+  if (!manifests_.given() && !price_template_ && !drains_all_)
     invocation_.no_usage = input_.loadUsage(session, snapshot);
   invocation_.suggests_usage_file = input_.fromFiles() && snapshot.usage == nullptr && !json_ &&
                                     (compare_ || consolidate_ || right_size_);
@@ -278,14 +286,15 @@ std::string SimulateCommand::validate(const Connection&) {
   const int questions = static_cast<int>(compare_) + static_cast<int>(consolidate_) +
                         static_cast<int>(manifests_.given()) + static_cast<int>(!nodes_.empty()) +
                         static_cast<int>(price_template_) + static_cast<int>(right_size_) +
-                        static_cast<int>(price_values_);
+                        static_cast<int>(price_values_) + static_cast<int>(drains_all_);
   if (questions == 0) compare_ = true;
   if (questions > 1)
     return "these are several questions; give one of --compare, -f, --remove-node, --consolidate, "
-           "--right-size";
+           "--right-size, --drain";
   if (price_template_ && (json_ || !html_.empty()))
     return "--price-template prints CSV; leave out -o and --html";
   if (compare_ && !policy_.empty()) return "--compare tries all policies; leave out --policy";
+  if (drains_all_ && !policy_.empty()) return "--drain places no pods; leave out --policy";
   if ((drain_.force || drain_.delete_emptydir_data) && nodes_.empty())
     return "--force and --delete-emptydir-data apply only to --remove-node";
   for (std::string& node : nodes_) {
@@ -326,6 +335,7 @@ base::Result<Question> SimulateCommand::question(const snapshot::Snapshot& snaps
   const AdviceOptions advice{.rebalancer = rebalancer,
                              .always_finds_next_steps = compare_ || !json_ || shows_details,
                              .is_short = compare_ && !json_ && !shows_details};
+  if (drains_all_) return drainQuestionFor(snapshot, input_.fromFiles() ? nullptr : &session);
   if (compare_) return CompareQuestion{saving_, usableCores(), advice, sizing_};
   if (consolidate_) return ConsolidateQuestion{saving_, advice};
   if (right_size_ || price_values_) return RightSizeQuestion{saving_, sizing_};
@@ -363,8 +373,8 @@ int SimulateCommand::printPriceValues(const snapshot::Snapshot& snapshot) const 
 int SimulateCommand::run(Session& session) {
   const bool names_namespace = !session.ns().empty();
   if (!manifests_.given()) input_.wantControllers();
-  // New nodes must also hold the next run of a Job that has finished.
-  if (compare_ || right_size_) input_.wantFinishedPods();
+  // The remaining nodes must also hold the next run of a Job that has finished.
+  if (compare_ || right_size_ || consolidate_) input_.wantFinishedPods();
   if (const base::Status read = price_input_.read(); !read.ok())
     return Session::complain(read.message(), 2);
   auto snapshot = input_.load(session);

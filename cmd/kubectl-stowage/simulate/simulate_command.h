@@ -35,6 +35,7 @@ class SimulateCommand final : public Command {
   bool compare_ = false;
   bool consolidate_ = false;
   bool right_size_ = false;
+  bool drains_all_ = false;
   bool price_template_ = false;
   bool price_values_ = false;
   planning::SizingOptions sizing_;

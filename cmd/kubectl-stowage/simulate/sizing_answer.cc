@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "cmd/kubectl-stowage/simulate/amount_text.h"
+#include "cmd/kubectl-stowage/simulate/risk_text.h"
 #include "cmd/kubectl-stowage/simulate/saving_sentences.h"
 
 namespace stowage::kubectl {
@@ -63,9 +64,12 @@ Section recommendationSection(const planning::PoolSizing& pool) {
             : "Let Stowage schedule them first."));
   }
   for (const std::string& warning : pool.warnings) add("Warning: " + warning);
-  for (const std::string& data : next.lasting_data) add("Warning: " + data + ".");
-  if (next.lost_data.size() > next.lasting_data.size())
-    add("Volumes that look like temporary files or caches are emptied. -o json lists them.");
+  for (const auto hazard : {planning::Hazard::kHostPathData, planning::Hazard::kEmptyDirData}) {
+    if (!next.risks.has(hazard)) continue;
+    for (const std::string& data : next.risks.lost_data.at(hazard)) add("Warning: " + data + ".");
+  }
+  if (next.risks.has(planning::Hazard::kTemporaryFiles))
+    add("Volumes that look like temporary files are emptied. -o json lists them.");
   return section;
 }
 
@@ -75,20 +79,20 @@ std::string sizingHeadline(const planning::RightSizing& sizing, const Answer& an
                                              : "There are no worker nodes to size.";
   planning::Amount saved;
   std::size_t changed = 0;
-  bool loses_data = false;
-  bool has_outages = false;
+  planning::Risks risks;
+  planning::NodeChange change;
   for (const planning::PoolSizing& pool : sizing.pools) {
     if (!pool.recommended) continue;
     ++changed;
     saved += planning::savingBetween(pool.current, pool.recommended->shape);
-    has_outages |= !pool.recommended->outage_workloads.empty();
-    loses_data |= !pool.recommended->lasting_data.empty();
+    change.overloads |= pool.recommended->change.overloads;
+    risks.worst = std::max(risks.worst, pool.recommended->risks.worst);
+    for (const auto& [hazard, workloads] : pool.recommended->risks.workloads)
+      risks.workloads[hazard].insert(workloads.begin(), workloads.end());
   }
   if (changed == 0) return "No other node size is recommended.";
-  const char* drawback = has_outages ? ", with a brief outage of single replicas" : "";
-  if (loses_data) drawback = ", but that loses data on the old nodes";
   return fmt::format("You can save {} by resizing {} of {}{}.", Bill(answer).moneyAndShare(saved),
-                     changed, counted(sizing.pools.size(), "node pool"), drawback);
+                     changed, counted(sizing.pools.size(), "node pool"), drawbackOf(risks, change));
 }
 
 }  // namespace
@@ -102,8 +106,7 @@ std::string resizingText(const planning::PoolSizing& pool) {
   const planning::Recommendation& next = *pool.recommended;
   if (!next.removed_nodes.empty())
     return fmt::format("shrinking pool {} to {}", pool.name, counted(next.shape.nodes, "node"));
-  return fmt::format("moving all pods of pool {} from {} to {}", pool.name,
-                     poolShapeText(pool.current), poolShapeText(next.shape));
+  return fmt::format("resizing pool {} to {}", pool.name, poolShapeText(next.shape));
 }
 
 std::string podLimitSentences(const planning::PoolSizing& pool, const Answer& answer) {

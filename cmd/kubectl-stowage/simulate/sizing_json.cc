@@ -4,7 +4,9 @@
 
 #include <cmath>
 #include <nlohmann/json.hpp>
+#include <ranges>
 
+#include "cmd/kubectl-stowage/simulate/risk_text.h"
 #include "conventions/node_labels.h"
 #include "planning/sizing/pod_demand.h"
 
@@ -42,7 +44,11 @@ ordered_json recommendationJson(const planning::Recommendation& next) {
   json["fitsWithKubeScheduler"] = next.fits_with_kube_scheduler;
   if (next.nodes_with_kube_scheduler)
     json["nodesWithKubeScheduler"] = *next.nodes_with_kube_scheduler;
-  json["lostData"] = next.lost_data;
+  json["lostData"] = ordered_json::array();
+  for (const auto& [hazard, entries] : next.risks.lost_data | std::views::reverse) {
+    for (const std::string& entry : entries) json["lostData"].push_back(entry);
+  }
+  json["risk"] = nameOfRisk(next.risks.worst);
   for (const base::Symbol& node : next.removed_nodes) json["removedNodes"].push_back(node.view());
   return json;
 }

@@ -68,10 +68,11 @@ void addOversizedRequests(const Answer& answer, bool brief, std::vector<std::str
   std::vector<std::string> names;
   for (const planning::WorkloadUsage& each : utilization.over_requested)
     names.push_back(each.workload);
+  if (brief && !names.empty()) names.resize(1);
   if (hasOversizedRequests(answer))
     lines.push_back(fmt::format(
-        "Unused requests account for {}, led by {}. This is an upper bound from one sample: "
-        "measure over time with the Vertical Pod Autoscaler.",
+        "Unused requests account for {}, led by {}. This is an upper bound: "
+        "measure with the Vertical Pod Autoscaler.",
         Bill(answer).moneyAndShare(utilization.unused_requests), fmt::join(names, ", ")));
   if (brief) return;
   for (const planning::WorkloadUsage& each : utilization.over_requested)

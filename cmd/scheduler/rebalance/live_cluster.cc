@@ -6,6 +6,7 @@
 #include "config/go_duration.h"
 #include "input/read/object_kinds.h"
 #include "input/read/pod_metrics.h"
+#include "kubeapi/decode.h"
 #include "kubeapi/json_out.h"
 #include "kubeapi/json_scan.h"
 #include "kubeapi/stowage/operation.h"
@@ -114,6 +115,26 @@ base::Result<std::shared_ptr<const snapshot::UsageSample>> LiveCluster::podUsage
 base::Result<std::string> LiveCluster::autoscalerStatus() {
   return access_.api.get(snapshot::kAutoscalerStatusPath, onlyOnce(kLoopTimeout), stop_)
       .map_error(&k8sclient::ApiError::toStatus);
+}
+
+base::Result<std::vector<kubeapi::PodPtr>> LiveCluster::succeededPods() {
+  // A cluster that runs many Jobs must not exhaust the scheduler's memory.
+  constexpr std::size_t kMaxPods = 5000;
+  std::vector<kubeapi::PodPtr> pods;
+  kubeapi::Decoder<kubeapi::Pod> decoder;
+  std::string next;
+  do {
+    k8sclient::CallOptions options = onlyOnce(std::chrono::seconds(15));
+    options.query = {{"fieldSelector", "status.phase=Succeeded"}, {"limit", "500"}};
+    if (!next.empty()) options.query.emplace_back("continue", next);
+    const auto answer = access_.api.get("/api/v1/pods", options, stop_);
+    if (!answer) return base::fail(answer.error().toStatus());
+    const auto page = decoder.list(*answer);
+    if (!page) return base::fail(page.error());
+    pods.insert(pods.end(), page->items.begin(), page->items.end());
+    next = page->meta.continue_token;
+  } while (!next.empty() && pods.size() < kMaxPods);
+  return pods;
 }
 
 // Uses a list, which is as consistent as a get, and needs no permission beyond those of the watch.

@@ -42,6 +42,7 @@ class LiveCluster final : public rebalancing::Cluster {
   }
   base::Result<std::shared_ptr<const snapshot::UsageSample>> podUsage() override;
   base::Result<std::string> autoscalerStatus() override;
+  base::Result<std::vector<kubeapi::PodPtr>> succeededPods() override;
   base::Result<std::string> versionOf(const rebalancing::ObjectName& object) override;
   rebalancing::ReservationResult withReservations(Call call) override;
   rebalancing::EvictionResult evict(const kubeapi::Pod& pod, bool dry_run) override;

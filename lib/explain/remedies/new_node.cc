@@ -109,6 +109,13 @@ NewNode proposeNodeLike(const ClusterFacts& facts, const NodeFacts& example,
     differences.push_back(fmt::format("{}={}", rule.key.view(), rule.values.front().view()));
     if (conventions::isPoolLabel(rule.key)) pool = differences.back();
   }
+  std::string new_domain;
+  for (const scheduling::SpreadViolation& broken : found.spread) {
+    if (broken.topology_key == kHostname || !unmetMinDomains(pod, broken)) continue;
+    node->meta.labels.set(broken.topology_key, name);
+    new_domain = "a new value of " + broken.topology_key.str();
+    differences.push_back(new_domain);
+  }
   // Add the extended resources that the model lacks. If any node offered them, it would have been
   // chosen as the model.
   for (const scheduling::ResourceFact& each : found.resources) {
@@ -149,6 +156,8 @@ NewNode proposeNodeLike(const ClusterFacts& facts, const NodeFacts& example,
                         "only a worker like the nodes of the control plane would take it, "
                         "and there is none"}
           : autoscalerVerdictFor(new_node, !differences.empty(), pool);
+  if (!new_domain.empty() && differences.size() == 1 && !like_control_plane)
+    new_node.autoscaler = {true, "if it can add a node with " + new_domain + ", for minDomains"};
   new_node.remedy.objects.emplace_back(ObjectChange<kubeapi::Node>{nullptr, node});
   if (const auto csi = facts.objects().find<kubeapi::CsiNode>({}, example.node->meta.name)) {
     auto copy = std::make_shared<kubeapi::CsiNode>(*csi);

@@ -75,6 +75,10 @@ std::vector<Remedies> relaxPodAffinity(const Obstacle& obstacle);  // InterPodAf
 std::vector<Remedies> provideVolumes(const Obstacle& obstacle);    // VolumeBinding
 std::vector<Remedies> freeVolumes(const Obstacle& obstacle);       // VolumeRestrictions
 
+// Returns the minDomains of the violated constraint if the cluster has too few domains for it.
+std::optional<std::int32_t> unmetMinDomains(const kubeapi::Pod& pod,
+                                            const scheduling::SpreadViolation& broken);
+
 // Proposes the missing claims or volumes of a pod that was rejected before any node was examined.
 std::vector<Remedies> provideClaims(const Obstacle& obstacle);
 

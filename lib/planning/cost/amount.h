@@ -5,9 +5,8 @@
 
 namespace stowage::planning {
 
-inline bool mostHaveListPrices(const Capacity& nodes) {
-  return 2 * nodes.listed_nodes > nodes.nodes;
-}
+// Nodes count by their estimated cost, because two GPU nodes can cost more than all others.
+inline bool mostHaveListPrices(const Capacity& nodes) { return 2 * nodes.listed_cost > nodes.cost; }
 
 struct Amount {
   double cost = 0;        // This is in the unit of Capacity::cost.

@@ -54,6 +54,7 @@ Capacity& Capacity::operator+=(const Capacity& other) {
   cost += other.cost;
   list_price += other.list_price;
   listed_nodes += other.listed_nodes;
+  listed_cost += other.listed_cost;
   return *this;
 }
 
@@ -76,6 +77,7 @@ std::vector<PricedNode> pricedNodes(const snapshot::ClusterObjects& objects,
     capacity.cost = priced.of(*node);
     if (!hasUserPrices(prices) && capacity.gpus == 0) capacity.list_price = listPriceOf(*node);
     capacity.listed_nodes = capacity.list_price > 0 ? 1 : 0;
+    capacity.listed_cost = capacity.list_price > 0 ? capacity.cost : 0;
     std::string type = conventions::instanceTypeOf(*node);
     all.push_back({node->meta.name, conventions::poolOf(*node),
                    type.empty() ? sizeText(capacity) : std::move(type), capacity,

@@ -25,6 +25,7 @@ struct Capacity {
   // if the user has given any prices.
   double list_price = 0;
   std::size_t listed_nodes = 0;
+  double listed_cost = 0;  // The part of `cost` that those nodes account for.
 
   Capacity& operator+=(const Capacity& other);
 };

@@ -85,7 +85,8 @@ DisruptionOptions disruptionOptionsOf(const SavingOptions& options) {
   return {.node_selector = options.node_selector,
           .removable = options.removable,
           .start_first = options.start_first,
-          .accepted = options.accepted};
+          .accepted = options.accepted,
+          .keeps_data_of_daemons = true};
 }
 
 // SavingOptions::instance_prices take precedence over a price list.

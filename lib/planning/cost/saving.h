@@ -14,6 +14,7 @@
 #include "config/rebalancing_config.h"
 #include "planning/cost/node_costs.h"
 #include "planning/cost/node_prices.h"
+#include "planning/rules/node_change.h"
 #include "simulation/policies.h"
 #include "snapshot/pod_moves.h"
 #include "snapshot/usage.h"
@@ -70,8 +71,8 @@ struct Saving {
   // What a plan would free with SavingOptions::start_first. It is nullopt if that option is already
   // set or would move no more pods, or no second plan was made.
   std::optional<Capacity> freed_if_start_first;
-  std::vector<PlannedLoss> losses;        // what the moves of the plan give up
-  bool overloads_cpu = false;             // see cpu_overload.h
+  std::vector<PlannedLoss> losses;  // what the moves of the plan give up
+  NodeChange change;
   std::vector<SavingObstacle> obstacles;  // the largest first
   std::vector<std::string> notes;         // what may make the saving smaller, a line each
 };

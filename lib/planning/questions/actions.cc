@@ -5,104 +5,82 @@
 #include <map>
 #include <utility>
 
+#include "conventions/node_labels.h"
+#include "planning/cost/list_prices.h"
+
 namespace stowage::planning {
 namespace {
 
 constexpr std::size_t kMaxBestActions = 3;
 
-Risk riskOfChange(Change change, const NextStep& plan) {
-  switch (change) {
-    case Change::kStartFirst:
-    case Change::kPreferences:
-    case Change::kCriticalPods:
-      return Risk::kNone;
-    case Change::kHeadroom:
-    case Change::kZones:
-      return Risk::kFailover;
-    case Change::kEmptyDirData:
-      return plan.losesEmptyDirData() ? Risk::kEmptyDirData : Risk::kNone;
-    case Change::kHostPathData:
-      return Risk::kHostPathData;
-    default:
-      return Risk::kInterruption;
-  }
-}
+class ActionList {
+ public:
+  explicit ActionList(const SavingScope& scope) : scope_(scope), judge_(scope) {}
 
-Action actionOfPlan(Action::Kind kind, const NextStep& plan, const SavingOptions& options) {
-  Action action{.kind = kind,
-                .saved = amountOf(plan.freed),
-                .risk = plan.overloads_cpu ? Risk::kOverload : Risk::kNone,
-                .needs_stowage = kind == Action::Kind::kRebalance || options.start_first,
-                .plan = plan};
-  for (const Change change : plan.changes) {
-    action.risk = std::max(action.risk, riskOfChange(change, plan));
-    action.needs_stowage |= change == Change::kStartFirst;
+  void addPlan(Action::Kind kind, const NextStep& plan) {
+    const bool may_start_first =
+        scope_.options().start_first || std::ranges::count(plan.changes, Change::kStartFirst) > 0;
+    add({.kind = kind,
+         .saved = amountOf(plan.freed),
+         .risks = judge_.risksOf(plan.change, may_start_first),
+         .needs_scheduler = kind == Action::Kind::kRebalance,
+         .plan = plan});
   }
-  // An annotation can permit this loss, but the user may not know about it.
-  const auto is_in_host_path = [](const PlannedLoss& each) { return each.loss >= Loss::kHostPath; };
-  if (!options.accepted.everywhere.contains(Loss::kHostPath) &&
-      std::ranges::any_of(plan.losses, is_in_host_path))
-    action.risk = Risk::kHostPathData;
-  return action;
-}
 
-// Applies the rules of plans, so that resizing does not look safer than a drain of the same nodes.
-std::set<std::string> guardedWorkloadsOf(const PoolSizing& pool, const SavingScope& scope) {
-  const std::vector<Symbol>& removed = pool.recommended->removed_nodes;
-  const std::vector<Symbol>& drained = removed.empty() ? pool.nodes : removed;
-  std::set<std::string> workloads;
-  for (const kubeapi::PodPtr& pod : scope.snapshot().objects.all<kubeapi::Pod>()) {
-    if (!snapshot::isActive(*pod) || std::ranges::count(drained, pod->spec.node_name) == 0 ||
-        scope.stays(*pod))
-      continue;
-    const auto blocker = scope.rules().whyStays(pod);
-    if (!blocker || snapshot::isControlledBy(*pod, "Job")) continue;
-    const std::string name = snapshot::workloadNameOf(*pod);
-    // The other replicas of such a pod are not ready.
-    const bool is_last_ready = blocker->cause == Cause::kOnlyReplica &&
-                               std::ranges::count(pool.recommended->outage_workloads, name) == 0;
-    if (is_last_ready || blocker->cause == Cause::kBudget || blocker->cause == Cause::kOptOut ||
-        blocker->cause == Cause::kOtherController)
-      workloads.insert(name);
-  }
-  return workloads;
-}
-
-Risk riskOfResizing(const PoolSizing& pool, const SavingScope& scope) {
-  const Recommendation& next = *pool.recommended;
-  const AcceptedLosses& accepted = scope.options().accepted;
-  if (!next.host_path_workloads.empty() && !accepted.everywhere.contains(Loss::kHostPath))
-    return Risk::kHostPathData;
-  if (next.overloads_memory) return Risk::kOverload;
-  if (!next.empty_dir_workloads.empty() && !accepted.everywhere.contains(Loss::kEmptyDir))
-    return Risk::kEmptyDirData;
-  if ((!next.outage_workloads.empty() && !accepted.outage_namespaces.contains(kAllNamespaces)) ||
-      (next.interrupted_pods > 0 && !accepted.everywhere.contains(Loss::kProgress)) ||
-      !guardedWorkloadsOf(pool, scope).empty())
-    return Risk::kInterruption;
-  return Risk::kNone;
-}
-
-// Each level of risk gets an action, so that a pool with a database does not hide the safe saving
-// of another pool.
-void addResizingActions(const RightSizing& sizing, const SavingScope& scope,
-                        std::vector<Action>& actions) {
-  std::map<Risk, std::vector<std::size_t>> by_risk;
-  for (std::size_t i = 0; i < sizing.pools.size(); ++i) {
-    if (sizing.pools[i].recommended) by_risk[riskOfResizing(sizing.pools[i], scope)].push_back(i);
-  }
-  Action action{.kind = Action::Kind::kResize};
-  for (const auto& [risk, pools] : by_risk) {
-    action.risk = risk;
-    for (const std::size_t i : pools) {
-      const PoolSizing& pool = sizing.pools[i];
-      action.pools.push_back(i);
-      action.saved += savingBetween(pool.current, pool.recommended->shape);
-      action.needs_stowage |= !pool.recommended->fits_with_kube_scheduler;
-      action.guarded_workloads.merge(guardedWorkloadsOf(pool, scope));
+  // Each level of risk gets an action, so that a pool with a database does not hide the safe saving
+  // of another pool.
+  void addResizing(const RightSizing& sizing, bool starts_first) {
+    std::map<Risk, std::vector<std::size_t>> by_risk;
+    for (std::size_t i = 0; i < sizing.pools.size(); ++i) {
+      if (const auto& next = sizing.pools[i].recommended)
+        by_risk[judge_.risksOf(next->change, starts_first).worst].push_back(i);
     }
-    actions.push_back(action);
+    Action action{.kind = Action::Kind::kResize};
+    for (const auto& [risk, pools] : by_risk) {
+      for (const std::size_t i : pools) {
+        const PoolSizing& pool = sizing.pools[i];
+        action.pools.push_back(i);
+        action.saved += savingBetween(pool.current, pool.recommended->shape);
+        action.needs_scheduler |= !pool.recommended->fits_with_kube_scheduler;
+        action.plan.change += pool.recommended->change;
+      }
+      action.risks = judge_.risksOf(action.plan.change, starts_first);
+      action.plan.changes.clear();
+      if (action.risks.has(Hazard::kStartsFirst) && !scope_.options().start_first)
+        action.plan.changes = {Change::kStartFirst};
+      const auto is_as_good = [&](const Action& other) {
+        return other.kind == action.kind && other.pools == action.pools &&
+               other.risks.workloads == action.risks.workloads;
+      };
+      if (std::ranges::none_of(actions_, is_as_good)) add(action);
+    }
   }
+
+  std::vector<Action> take() { return std::move(actions_); }
+
+ private:
+  void add(Action action) {
+    action.starts_first = action.risks.has(Hazard::kStartsFirst);
+    if (scope_.today().workers.listed_nodes > 0) {
+      for (const Symbol& name : action.plan.change.removed) {
+        const kubeapi::NodePtr node = scope_.snapshot().objects.find<kubeapi::Node>({}, name);
+        if (listPriceOf(*node) == 0 && !conventions::isSpot(*node))
+          action.unpriced_nodes.push_back(name.str());
+      }
+    }
+    actions_.push_back(std::move(action));
+  }
+
+  const SavingScope& scope_;
+  const RiskJudge judge_;
+  std::vector<Action> actions_;
+};
+
+std::size_t harmedBy(const Action& action) {
+  std::size_t count = 0;
+  for (const auto& [hazard, workloads] : action.risks.workloads)
+    count += riskOf(hazard) == Risk::kNone ? 0 : workloads.size();
+  return count;
 }
 
 // Compares the figures that the user sees. They are rounded, so that sums of equal prices are
@@ -122,27 +100,34 @@ Amount savingBetween(const PoolShape& today, const PoolShape& next) {
   return {today.cost - next.cost, both_are_listed ? today.list_price - next.list_price : 0};
 }
 
+Action actionOfPlan(const NextStep& plan, const SavingScope& scope) {
+  ActionList list(scope);
+  list.addPlan(Action::Kind::kDrain, plan);
+  return list.take().front();
+}
+
 std::vector<Action> rankActions(const ActionSources& sources) {
-  const SavingOptions& options = sources.scope.options();
   const Saving& plan = sources.plan;
-  std::vector<Action> actions;
-  if (plan.freed.nodes > 0) {
-    const NextStep unchanged{.freed = plan.freed,
-                             .losses = plan.losses,
-                             .overloads_cpu = plan.overloads_cpu,
-                             .after = plan.after};
-    actions.push_back(actionOfPlan(Action::Kind::kDrain, unchanged, options));
-  }
-  for (const NextStep& step : sources.next_steps.smallest)
-    actions.push_back(actionOfPlan(Action::Kind::kDrain, step, options));
-  if (const auto& step = sources.next_steps.harmless)
-    actions.push_back(actionOfPlan(Action::Kind::kDrain, *step, options));
+  ActionList list(sources.scope);
+  if (plan.freed.nodes > 0)
+    list.addPlan(
+        Action::Kind::kDrain,
+        {.freed = plan.freed, .losses = plan.losses, .change = plan.change, .after = plan.after});
+  const NextSteps& steps = sources.next_steps;
+  for (const NextStep& step : steps.smallest) list.addPlan(Action::Kind::kDrain, step);
+  if (steps.harmless) list.addPlan(Action::Kind::kDrain, *steps.harmless);
+  if (steps.interrupting) list.addPlan(Action::Kind::kDrain, *steps.interrupting);
   if (sources.rebalancer != nullptr && savesMore(sources.rebalancer->freed, plan.freed))
-    actions.push_back(actionOfPlan(Action::Kind::kRebalance, *sources.rebalancer, options));
-  if (sources.sizing != nullptr) addResizingActions(*sources.sizing, sources.scope, actions);
+    list.addPlan(Action::Kind::kRebalance, *sources.rebalancer);
+  if (sources.sizing != nullptr) {
+    if (!sources.scope.options().start_first) list.addResizing(*sources.sizing, false);
+    list.addResizing(*sources.sizing, true);
+  }
+  std::vector<Action> actions = list.take();
   std::ranges::stable_sort(actions, [&](const Action& one, const Action& other) {
-    return one.risk != other.risk ? one.risk < other.risk
-                                  : hasLargerSaving(one, other, plan.workers);
+    if (one.risk() != other.risk()) return one.risk() < other.risk();
+    if (hasLargerSaving(one, other, plan.workers)) return true;
+    return !hasLargerSaving(other, one, plan.workers) && harmedBy(one) < harmedBy(other);
   });
   return actions;
 }
@@ -150,11 +135,11 @@ std::vector<Action> rankActions(const ActionSources& sources) {
 std::vector<Action> bestActions(const std::vector<Action>& ranked, const Capacity& workers) {
   std::vector<Action> best;
   for (const Action& action : ranked) {
-    if (action.risk == Risk::kOverload && !best.empty()) continue;
+    if (action.risk() == Risk::kOverload && !best.empty()) continue;
     const auto has_advantage_over = [&](const Action& earlier) {
       return hasLargerSaving(action, earlier, workers) ||
-             (earlier.needs_stowage && !action.needs_stowage) ||
-             (action.isPlainDrain() && action.risk == earlier.risk);
+             (earlier.needsStowage() && !action.needsStowage()) ||
+             (action.isPlainDrain() && action.risk() == earlier.risk());
     };
     if (best.size() < kMaxBestActions && std::ranges::all_of(best, has_advantage_over))
       best.push_back(action);

@@ -3,37 +3,31 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "planning/cost/amount.h"
 #include "planning/questions/next_steps.h"
+#include "planning/questions/risks.h"
 #include "planning/sizing/right_size.h"
 
 namespace stowage::planning {
-
-// The worst effect of an action that the user has not accepted yet, from harmless to harmful.
-enum class Risk : std::uint8_t {
-  kNone,
-  kInterruption,  // A single replica, a Job, a protected pod or an operator's pod restarts.
-  kFailover,      // The failure of a node or zone would cause an outage.
-  kEmptyDirData,
-  kOverload,
-  kHostPathData,
-};
 
 struct Action {
   enum class Kind : std::uint8_t { kDrain, kRebalance, kResize };
   Kind kind = Kind::kDrain;
   Amount saved = {};
-  Risk risk = Risk::kNone;
-  bool needs_stowage = false;
-  NextStep plan = {};                   // This is empty for kResize.
+  Risks risks = {};
+  // An action can need Stowage to start new pods first, or to place them.
+  bool starts_first = false;
+  bool needs_scheduler = false;
+  NextStep plan = {};                   // For kResize, it has only `changes` and `change`.
   std::vector<std::size_t> pools = {};  // For kResize, these are indexes of RightSizing::pools.
-  // For kResize, these workloads restart although an operator, a budget or an opt-out guards them.
-  std::set<std::string> guarded_workloads = {};
+  // These nodes are removed, but are missing from an amount in list prices. Spot nodes are too.
+  std::vector<std::string> unpriced_nodes = {};
 
+  [[nodiscard]] Risk risk() const { return risks.worst; }
+  [[nodiscard]] bool needsStowage() const { return starts_first || needs_scheduler; }
   [[nodiscard]] bool isPlainDrain() const { return kind == Kind::kDrain && plan.changes.empty(); }
 };
 
@@ -52,6 +46,9 @@ std::vector<Action> rankActions(const ActionSources& sources);
 // each action before it: it saves more, or needs no installation, or only drains nodes. It must not
 // overload any node.
 std::vector<Action> bestActions(const std::vector<Action>& ranked, const Capacity& workers);
+
+// Judges a plan that is not among the ranked actions.
+Action actionOfPlan(const NextStep& plan, const SavingScope& scope);
 
 Amount savingBetween(const PoolShape& today, const PoolShape& next);
 

@@ -17,6 +17,7 @@
 #include "planning/cost/cpu_overload.h"
 #include "planning/questions/drain_check.h"
 #include "planning/questions/what_ifs.h"
+#include "planning/rules/future_pods.h"
 #include "planning/search/plan_search.h"
 
 namespace stowage::planning {
@@ -138,7 +139,7 @@ void noteReleases(const SavingScope& scope, RemovalPlan& plan) {
 void noteCpuUsage(const SavingScope& scope, RemovalPlan& plan) {
   const std::vector<std::string> names =
       targetsShortOfCpu(scope.snapshot(), targetsByUid(plan.steps));
-  plan.saving.overloads_cpu = !names.empty();
+  plan.saving.change.overloads = !names.empty();
   if (names.empty()) return;
   plan.saving.notes.insert(plan.saving.notes.begin(),
                            fmt::format("the plan overloads the CPU of {}, because pods use more "
@@ -186,6 +187,7 @@ RemovalPlan planOf(const SavingScope& scope, const Layout& layout, const Candida
   plan.saving.after = loads.all();
   for (NodeLoad& load : plan.saving.after) load.in_use = !gone.contains(load.node);
   plan.saving.freed = capacityOf(plan.saving.nodes, plan.saving.after, false);
+  plan.saving.change = changeOf(plan.steps, scope.snapshot().objects);
   noteDaemonSets(scope, gone, plan.saving.notes);
   addCordons(layout, outcome, gone, plan);
   noteIdleNodes(scope, outcome, plan.saving.notes);
@@ -226,9 +228,16 @@ class Planner {
         requested_(requested),
         profile_(scope.profile(placed_by)),
         layout_(scope, profile_),
-        search_(layout_, scope, profile_, progress),
-        candidate_(search_.run(removableNodes(layout_, scope.keptNodes()))) {
-    check();
+        search_(layout_, scope, profile_, progress) {
+    // Other pods may fill a node that was kept, so a few searches can be needed.
+    constexpr int kMaxSearches = 3;
+    const FuturePods future(scope.snapshot());
+    std::unordered_set<Symbol> kept = scope.keptNodes();
+    int searches = 0;
+    do {
+      candidate_ = search_.run(removableNodes(layout_, kept));
+      check();
+    } while (++searches < kMaxSearches && keepNodesFor(future, kept));
   }
 
   [[nodiscard]] bool drainsAreSafe() const {
@@ -247,7 +256,7 @@ class Planner {
       for (const Blocker& failure : check_.failures) {
         if (kept.size() == count) break;
         kept.insert(layout_.state().findNode(failure.node));
-        failed_drains_.push_back(failure);
+        reasons_to_stay_.push_back(failure);
       }
       candidate_ = search_.without(candidate_, kept);
       check();
@@ -258,7 +267,7 @@ class Planner {
     const std::vector<Blocker> found = search_.whyNodesStay(candidate_);
     if (scope_.options().stop.stop_requested()) return;
     BlockersByNode blockers = neededForWaitingPods(layout_);
-    for (const auto* each : {&std::as_const(failed_drains_), &found, &scope_.today().blockers}) {
+    for (const auto* each : {&std::as_const(reasons_to_stay_), &found, &scope_.today().blockers}) {
       for (const Blocker& blocker : *each) blockers.emplace(blocker.node, blocker);
     }
     for (const NodeLoad& load : plan_.saving.after) {
@@ -274,6 +283,26 @@ class Planner {
   }
 
  private:
+  // Keeps the cheapest node for each pod that the plan would leave without one. Returns whether it
+  // has added any.
+  bool keepNodesFor(const FuturePods& future, std::unordered_set<Symbol>& kept) {
+    const std::size_t before = kept.size();
+    const auto rank = [&](const Symbol& name) {
+      return std::pair(!kept.contains(name), layout_.nodes()[layout_.state().findNode(name)].cost);
+    };
+    for (const FuturePods::Stranded& each : future.strandedBy(plan_.saving.change)) {
+      // If moved pods have taken its capacity, any node that stays gives some of that back.
+      const auto& choices = each.nodes.empty() ? plan_.saving.change.removed : each.nodes;
+      const Symbol node = std::ranges::min(choices, {}, rank);
+      if (!kept.insert(node).second) continue;
+      reasons_to_stay_.push_back(
+          {Cause::kFuturePod, node, each.pod,
+           fmt::format("the next pod of {} needs this node; if none will come, delete it",
+                       each.name)});
+    }
+    return kept.size() > before;
+  }
+
   // Otherwise the search has already placed the pods as their scheduler would.
   [[nodiscard]] bool needsCheck() const {
     if (scope_.options().rebalancer != nullptr) return false;
@@ -303,7 +332,7 @@ class Planner {
   CandidatePlan candidate_;
   RemovalPlan plan_;
   DrainCheck check_;
-  std::vector<Blocker> failed_drains_;
+  std::vector<Blocker> reasons_to_stay_;  // The search does not know these.
 };
 
 std::unique_ptr<Planner> searchSafePlan(const SavingScope& scope, const simulation::Policy* policy,

@@ -49,6 +49,22 @@ std::unordered_map<Symbol, Symbol> targetsByUid(const auto& steps) {
   }
   return targets;
 }
+
+// Describes these steps for the judge of risks. Also takes the steps of the rebalancer's plan.
+NodeChange changeOf(const auto& steps, const snapshot::ClusterObjects& objects) {
+  NodeChange change;
+  std::unordered_map<Symbol, std::size_t> targets;
+  for (const auto& step : steps) {
+    change.removed.push_back(step.node);
+    for (const auto& move : step.moves) {
+      const auto [target, is_new] = targets.emplace(move.to, change.targets.size());
+      if (is_new) change.targets.push_back({objects.find<kubeapi::Node>({}, move.to)});
+      change.targets[target->second].pods.push_back(move.pod);
+    }
+  }
+  return change;
+}
+
 // Only pods that DisruptionRules let move are evicted, and plan_constraints.h says what the cluster
 // keeps. Pods that wait, and those of nodes that are not ready, are placed first. `policy`: as for
 // SavingScope::profile(). A plan for manual drains must also work with the pods' own schedulers

@@ -17,6 +17,10 @@ namespace {
 using ChangeSet = unsigned;
 constexpr ChangeSet bitOf(Change change) { return 1U << static_cast<unsigned>(change); }
 constexpr ChangeSet kMostHarmful = bitOf(Change::kHostPathData);
+constexpr ChangeSet kHarmless =
+    bitOf(Change::kStartFirst) | bitOf(Change::kCriticalPods) | bitOf(Change::kEmptyDirData);
+constexpr ChangeSet kInterrupting =
+    kHarmless | bitOf(Change::kBriefOutage) | bitOf(Change::kJobs) | bitOf(Change::kOperatorPods);
 
 // In units of Layout::effort(). This is about four plans of a medium cluster.
 constexpr std::size_t kNextStepsEffort = 2'400'000;
@@ -57,7 +61,9 @@ class NextStepSearch {
     if (all_help && found.smallest.empty() && saving_.freed.nodes == 0)
       found.smallest.push_back(firstStepOf(smallestCombination(all)));
     if (!found.smallest.empty()) best = found.smallest.front().freed;
-    found.harmless = harmlessCombination(all, found.smallest);
+    found.harmless = combinationOf(all & kHarmless, found.smallest);
+    if (saving_.freed.nodes == 0 && !found.harmless && all_help)
+      found.interrupting = combinationOf(all & kInterrupting, found.smallest);
     const Capacity most = stepFor(all).freed;
     if (finds_together && savesMore(most, best)) {
       const auto saves_as_much = [&](ChangeSet set) {
@@ -126,9 +132,8 @@ class NextStepSearch {
     return set;
   }
 
-  std::optional<NextStep> harmlessCombination(ChangeSet all, const std::vector<NextStep>& known) {
-    ChangeSet set = all & (bitOf(Change::kStartFirst) | bitOf(Change::kCriticalPods) |
-                           bitOf(Change::kEmptyDirData));
+  // The result deletes only temporary files, and frees more than the `known` parts of it.
+  std::optional<NextStep> combinationOf(ChangeSet set, const std::vector<NextStep>& known) {
     if (std::popcount(set) < 2 || !mayPlanAgain()) return std::nullopt;
     if (stepFor(set).losesEmptyDirData()) set &= ~bitOf(Change::kEmptyDirData);
     const NextStep& step = stepFor(set);
@@ -171,7 +176,10 @@ class NextStepSearch {
     RemovalPlan plan = planWithoutReasons(changed, policy_, progress_);
     effort_ += plan.effort;
     step.freed = plan.saving.freed;
-    step.overloads_cpu = plan.saving.overloads_cpu;
+    step.change = std::move(plan.saving.change);
+    step.change.gives_up_failover = std::ranges::any_of(step.changes, [](Change each) {
+      return each == Change::kHeadroom || each == Change::kZones;
+    });
     step.after = std::move(plan.saving.after);
     step.losses = std::move(plan.saving.losses);
   }
@@ -220,18 +228,13 @@ class NextStepSearch {
 
 }  // namespace
 
-bool isHarmless(Loss loss, const kubeapi::Pod& pod) {
-  if (loss != Loss::kEmptyDir) return loss == Loss::kCriticalPod;
-  // Only its owner knows whether the "cache" of an application is expendable.
-  if (pod.meta.ns.view() != "kube-system") return false;
-  return std::ranges::none_of(pod.spec.local_volumes, [&](const kubeapi::LocalVolume& volume) {
-    return conventions::mayHoldLastingData(pod, volume);
-  });
-}
-
 bool NextStep::losesEmptyDirData() const {
   return std::ranges::any_of(losses, [](const PlannedLoss& each) {
-    return each.loss == Loss::kEmptyDir && !isHarmless(each.loss, *each.pod);
+    return each.loss == Loss::kEmptyDir &&
+           std::ranges::any_of(each.pod->spec.local_volumes, [&](const auto& volume) {
+             return !volume.host_path && conventions::holdsData(*each.pod, volume) &&
+                    conventions::mayHoldLastingData(*each.pod, volume);
+           });
   });
 }
 

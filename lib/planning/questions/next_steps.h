@@ -34,16 +34,12 @@ enum class Change : std::uint8_t {
 // Returns the loss that a change accepts, if it is about the eviction of pods.
 std::optional<Loss> lossOf(Change change);
 
-// Returns true for the restart of a critical pod and for the deletion of temporary files. Neither
-// is an outage or a loss of data, although plans need a permission for them.
-bool isHarmless(Loss loss, const kubeapi::Pod& pod);
-
 struct NextStep {
   std::vector<Change> changes = {};
   std::set<std::string> outage_namespaces = {};  // for Change::kBriefOutage
   Capacity freed = {};                           // by the whole plan with these changes
   std::vector<PlannedLoss> losses = {};
-  bool overloads_cpu = false;
+  NodeChange change = {};
   std::vector<NodeLoad> after = {};
 
   // Temporary files do not count.
@@ -55,6 +51,8 @@ struct NextSteps {
   std::vector<NextStep> smallest;
   // The harmless changes together, if they free more than those of them in `smallest`.
   std::optional<NextStep> harmless;
+  // The same with the changes that only interrupt workloads, if nothing harmless frees a node.
+  std::optional<NextStep> interrupting;
   // What all changes free together, if that is more. Those that add nothing are left out.
   std::optional<NextStep> together;
   // The workers that may not be drained even with all changes, and the reasons.

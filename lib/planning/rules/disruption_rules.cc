@@ -112,6 +112,8 @@ CauseText causeText(Cause cause) {
       return {"LocalData", "emptyDir or hostPath data"};
     case Cause::kWaitingPod:
       return {"WaitingPod", "a pending pod needs the node"};
+    case Cause::kFuturePod:
+      return {"FuturePod", "a finished Job or an unused claim needs the node"};
     case Cause::kNoRoom:
       return {"NoRoom", "a pod fits on no other node"};
     case Cause::kReplicasTogether:
@@ -212,6 +214,9 @@ Symbol DisruptionRules::sharedClaimOf(const kubeapi::Pod& pod) const {
 
 std::optional<Reason> DisruptionRules::whyNeverMoves(const kubeapi::Pod& pod, Order order) const {
   const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
+  if (owner == nullptr && conventions::isCatalogPod(pod))
+    return Reason{Cause::kNotSimulated,
+                  "its CatalogSource recreates it, but a drain needs --force"};
   if (owner == nullptr) return Reason{Cause::kNoController, "no controller creates it again"};
   if (snapshot::releaseOf(pod))
     return Reason{Cause::kNotReady, "it is released, so that its replacement starts first"};
@@ -245,6 +250,11 @@ std::optional<Reason> DisruptionRules::whyNeverMoves(const kubeapi::Pod& pod, Or
 }
 
 std::vector<LossOfPod> DisruptionRules::lossesOf(const kubeapi::Pod& pod) const {
+  if (conventions::belongsToNode(pod)) {
+    std::vector<LossOfPod> data = lastingLossesOf(pod, snapshot_.objects);
+    std::erase_if(data, [](const LossOfPod& each) { return each.loss != Loss::kHostPath; });
+    return data;
+  }
   const kubeapi::OwnerReference& owner = *kubeapi::controllerOf(pod.meta);
   const auto of_owner = [&](std::string_view what) {
     return fmt::format("{} {} {}", what, owner.kind.view(), owner.name.view());
@@ -284,10 +294,15 @@ std::optional<Reason> DisruptionRules::whyNeedsAnnotation(const kubeapi::Pod& po
   return reason;
 }
 
+std::optional<Reason> DisruptionRules::whyDaemonKeepsNode(const kubeapi::Pod& pod) const {
+  if (!options_.keeps_data_of_daemons) return std::nullopt;
+  return whyNeedsAnnotation(pod, Order::kEvictFirst);
+}
+
 std::optional<Reason> DisruptionRules::whyPodStays(const kubeapi::Pod& pod, Order order) const {
   if (const auto mark = conventions::optOutOf(pod, snapshot_.taken))
     return Reason{Cause::kOptOut, hasMark(mark->name, mark->value)};
-  if (snapshot::mobilityOf(pod) == snapshot::Mobility::kStays) return std::nullopt;
+  if (snapshot::mobilityOf(pod) == snapshot::Mobility::kStays) return whyDaemonKeepsNode(pod);
   std::optional<Reason> reason = whyNeverMoves(pod, order);
   return reason ? reason : whyNeedsAnnotation(pod, order);
 }

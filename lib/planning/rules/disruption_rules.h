@@ -59,6 +59,7 @@ enum class Cause : std::uint8_t {
   kLocalData,
   // These causes are found during the search for a plan.
   kWaitingPod,
+  kFuturePod,
   kNoRoom,
   kReplicasTogether,
   kZones,
@@ -112,6 +113,8 @@ struct DisruptionOptions {
   // Lets a single replica, or a pod that a budget blocks, move if its replacement can start first.
   bool start_first = false;
   AcceptedLosses accepted = {};
+  // The rebalancer removes no node, so only other plans can lose the data of a DaemonSet.
+  bool keeps_data_of_daemons = false;
 };
 
 class DisruptionRules {
@@ -125,7 +128,8 @@ class DisruptionRules {
   // Returns whether the pod may move only if its replacement starts first, regardless of the option
   // start_first.
   [[nodiscard]] bool needsStartFirst(const kubeapi::Pod& pod) const;
-  // Lists everything that the eviction of a pod with a controller gives up, accepted or not.
+  // Lists everything that a pod gives up when its node goes, accepted or not. The pod must have a
+  // controller, or belong to its node.
   [[nodiscard]] std::vector<LossOfPod> lossesOf(const kubeapi::Pod& pod) const;
   // Whether the pod is a single replica in a namespace that allows brief outages.
   [[nodiscard]] bool allowsOutageOf(const kubeapi::Pod& pod) const;
@@ -141,6 +145,7 @@ class DisruptionRules {
   enum class Order : bool { kEvictFirst, kStartFirst };
   [[nodiscard]] std::optional<Reason> whyPodStays(const kubeapi::Pod& pod, Order order) const;
   [[nodiscard]] std::optional<Reason> whyNeverMoves(const kubeapi::Pod& pod, Order order) const;
+  [[nodiscard]] std::optional<Reason> whyDaemonKeepsNode(const kubeapi::Pod& pod) const;
   [[nodiscard]] Symbol sharedClaimOf(const kubeapi::Pod& pod) const;
   [[nodiscard]] std::optional<Reason> whyNeedsAnnotation(const kubeapi::Pod& pod,
                                                          Order order) const;

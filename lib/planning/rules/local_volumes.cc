@@ -18,18 +18,39 @@ bool namesOneHost(const kubeapi::SelectorRequirement& rule) {
           name == "metadata.name");
 }
 
+// Returns the only node that can reach the volume, or an empty symbol.
+Symbol onlyHostOf(const kubeapi::PersistentVolume& volume) {
+  if (!volume.node_affinity || volume.node_affinity->terms.size() != 1) return {};
+  const auto& term = volume.node_affinity->terms.front();
+  for (const auto* rules : {&term.match_expressions, &term.match_fields}) {
+    const auto host = std::ranges::find_if(*rules, namesOneHost);
+    if (host != rules->end()) return host->values.front();
+  }
+  return {};
+}
+
+// Returns a text such as "the local volume pv-1 of claim data" for the first volume that matches.
+std::string firstVolumeOf(const kubeapi::Pod& pod, const snapshot::ClusterObjects& objects,
+                          std::string_view kind,
+                          bool (*matches)(const kubeapi::PersistentVolume&)) {
+  for (const kubeapi::PodVolume& each : pod.spec.volumes) {
+    const auto claim = objects.find<kubeapi::PersistentVolumeClaim>(pod.meta.ns, each.claim_name);
+    const auto volume = claim == nullptr
+                            ? nullptr
+                            : objects.find<kubeapi::PersistentVolume>({}, claim->volume_name);
+    if (volume != nullptr && matches(*volume))
+      return fmt::format("the {} volume {} of claim {}", kind, volume->meta.name.view(),
+                         claim->meta.name.view());
+  }
+  return {};
+}
+
 }  // namespace
 
 LocalVolumes::LocalVolumes(const snapshot::ClusterObjects& objects) {
   for (const auto& volume : objects.all<kubeapi::PersistentVolume>()) {
-    if (!volume->claim || volume->phase.view() == "Released" || !volume->node_affinity ||
-        volume->node_affinity->terms.size() != 1)
-      continue;
-    const auto& term = volume->node_affinity->terms.front();
-    for (const auto* rules : {&term.match_expressions, &term.match_fields}) {
-      const auto host = std::ranges::find_if(*rules, namesOneHost);
-      if (host != rules->end()) by_host_.emplace(host->values.front(), volume);
-    }
+    if (!volume->claim || volume->phase.view() == "Released") continue;
+    if (const Symbol host = onlyHostOf(*volume); !host.empty()) by_host_.emplace(host, volume);
   }
 }
 
@@ -45,17 +66,16 @@ std::string LocalVolumes::firstOn(const kubeapi::Node& node) const {
                      volume.claim->ns.view(), volume.claim->name.view());
 }
 
+std::string localVolumeOf(const kubeapi::Pod& pod, const snapshot::ClusterObjects& objects) {
+  return firstVolumeOf(pod, objects, "local", [](const kubeapi::PersistentVolume& volume) {
+    return !onlyHostOf(volume).empty();
+  });
+}
+
 std::string hostPathVolumeOf(const kubeapi::Pod& pod, const snapshot::ClusterObjects& objects) {
-  for (const kubeapi::PodVolume& each : pod.spec.volumes) {
-    const auto claim = objects.find<kubeapi::PersistentVolumeClaim>(pod.meta.ns, each.claim_name);
-    const auto volume = claim == nullptr
-                            ? nullptr
-                            : objects.find<kubeapi::PersistentVolume>({}, claim->volume_name);
-    if (volume != nullptr && volume->source.plugin.view() == "hostPath")
-      return fmt::format("the hostPath volume {} of claim {}", volume->meta.name.view(),
-                         claim->meta.name.view());
-  }
-  return {};
+  return firstVolumeOf(pod, objects, "hostPath", [](const kubeapi::PersistentVolume& volume) {
+    return volume.source.plugin.view() == "hostPath";
+  });
 }
 
 }  // namespace stowage::planning

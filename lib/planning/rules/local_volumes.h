@@ -22,6 +22,9 @@ class LocalVolumes {
   std::unordered_map<Symbol, kubeapi::PersistentVolumePtr> by_host_;
 };
 
+// Returns a text such as "the local volume pv-1 of claim data", or "" if the pod has none.
+std::string localVolumeOf(const kubeapi::Pod& pod, const snapshot::ClusterObjects& objects);
+
 // "the hostPath volume pv-1 of claim data", if the pod has one. The folder is empty on other nodes,
 // whether or not the volume has a node affinity.
 std::string hostPathVolumeOf(const kubeapi::Pod& pod, const snapshot::ClusterObjects& objects);

@@ -3,9 +3,36 @@
 #include "base/text.h"
 #include "conventions/capacity_labels.h"
 #include "conventions/pod_marks.h"
+#include "conventions/volume_names.h"
 #include "planning/rules/local_volumes.h"
 
 namespace stowage::planning {
+namespace {
+
+std::vector<LossOfPod> lossesOfVolumes(const kubeapi::Pod& pod,
+                                       const snapshot::ClusterObjects& objects, bool only_lasting) {
+  // Every volume is named, because safe-to-evict-local-volumes has to list them all.
+  std::string empty_dirs;
+  std::string host_paths;
+  for (const kubeapi::LocalVolume& volume : pod.spec.local_volumes) {
+    if ((only_lasting && !conventions::mayHoldLastingData(pod, volume)) ||
+        !conventions::holdsData(pod, volume))
+      continue;
+    std::string& names = volume.host_path ? host_paths : empty_dirs;
+    if (!names.empty()) names += ", ";
+    names += (volume.host_path ? "hostPath " : "emptyDir ") + volume.name.str();
+  }
+  std::vector<LossOfPod> losses;
+  const auto add = [&](Loss loss, const std::string& volumes) {
+    if (!volumes.empty()) losses.push_back({loss, "it would lose the data of " + volumes});
+  };
+  add(Loss::kEmptyDir, empty_dirs);
+  add(Loss::kHostPath, host_paths);
+  add(Loss::kHostPathClaim, hostPathVolumeOf(pod, objects));
+  return losses;
+}
+
+}  // namespace
 
 bool AcceptedLosses::allowsOutageIn(const base::Symbol& ns,
                                     const snapshot::ClusterObjects& objects) const {
@@ -19,27 +46,12 @@ bool AcceptedLosses::allowsOutageIn(const base::Symbol& ns,
 
 std::vector<LossOfPod> dataLossesOf(const kubeapi::Pod& pod,
                                     const snapshot::ClusterObjects& objects) {
-  std::vector<LossOfPod> losses;
-  const auto add = [&](Loss loss, const std::string& volumes) {
-    if (!volumes.empty()) losses.push_back({loss, "it would lose the data of " + volumes});
-  };
-  if (conventions::volumeWithData(pod) != nullptr) {
-    // Every volume is named, because safe-to-evict-local-volumes has to list them all.
-    std::string empty_dirs;
-    std::string host_paths;
-    kubeapi::Pod with_one = pod;
-    for (const kubeapi::LocalVolume& volume : pod.spec.local_volumes) {
-      with_one.spec.local_volumes = {volume};
-      if (conventions::volumeWithData(with_one) == nullptr) continue;
-      std::string& names = volume.host_path ? host_paths : empty_dirs;
-      if (!names.empty()) names += ", ";
-      names += (volume.host_path ? "hostPath " : "emptyDir ") + volume.name.str();
-    }
-    add(Loss::kEmptyDir, empty_dirs);
-    add(Loss::kHostPath, host_paths);
-  }
-  add(Loss::kHostPathClaim, hostPathVolumeOf(pod, objects));
-  return losses;
+  return lossesOfVolumes(pod, objects, false);
+}
+
+std::vector<LossOfPod> lastingLossesOf(const kubeapi::Pod& pod,
+                                       const snapshot::ClusterObjects& objects) {
+  return lossesOfVolumes(pod, objects, true);
 }
 
 }  // namespace stowage::planning

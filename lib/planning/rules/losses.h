@@ -44,5 +44,8 @@ struct AcceptedLosses {
 // expendable.
 std::vector<LossOfPod> dataLossesOf(const kubeapi::Pod& pod,
                                     const snapshot::ClusterObjects& objects);
+// Also leaves out the volumes that look like temporary files or sockets.
+std::vector<LossOfPod> lastingLossesOf(const kubeapi::Pod& pod,
+                                       const snapshot::ClusterObjects& objects);
 
 }  // namespace stowage::planning

@@ -37,6 +37,19 @@ std::int32_t expectedActivePods(const kubeapi::PodDisruptionBudget& budget, std:
                               : budget.expected_pods;
 }
 
+}  // namespace
+
+const char* causeName(ReleaseCause cause) {
+  static constexpr std::array kNames = {
+      "NotOptedIn",        "OptOut",     "NoDeployment",   "NoSurge",      "StrictBudget",
+      "SharedBudget",      "Budget",     "SelectedByHash", "Volume",       "LocalData",
+      "FixedNode",         "Gang",       "ResourceClaims", "NotReady",     "Rollout",
+      "UnknownController", "Autoscaler", "WouldPreempt",   "InputMissing", "Refused",
+      "Waiting",           "GivenBack"};
+  static_assert(kNames.size() == static_cast<std::size_t>(ReleaseCause::kGivenBack) + 1);
+  return kNames[static_cast<std::size_t>(cause)];
+}
+
 // Other labels do not count, because an autoscaler or an upgrade can add a node that has them.
 bool selectsSingleNode(const kubeapi::Pod& pod) {
   static const Symbol hostname("kubernetes.io/hostname");
@@ -49,19 +62,6 @@ bool selectsSingleNode(const kubeapi::Pod& pod) {
   };
   return std::ranges::any_of(required->terms[0].match_expressions, names_one) ||
          std::ranges::any_of(required->terms[0].match_fields, names_one);
-}
-
-}  // namespace
-
-const char* causeName(ReleaseCause cause) {
-  static constexpr std::array kNames = {
-      "NotOptedIn",        "OptOut",     "NoDeployment",   "NoSurge",      "StrictBudget",
-      "SharedBudget",      "Budget",     "SelectedByHash", "Volume",       "LocalData",
-      "FixedNode",         "Gang",       "ResourceClaims", "NotReady",     "Rollout",
-      "UnknownController", "Autoscaler", "WouldPreempt",   "InputMissing", "Refused",
-      "Waiting",           "GivenBack"};
-  static_assert(kNames.size() == static_cast<std::size_t>(ReleaseCause::kGivenBack) + 1);
-  return kNames[static_cast<std::size_t>(cause)];
 }
 
 bool isOfDeployment(const kubeapi::Pod& pod) {

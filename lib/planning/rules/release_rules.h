@@ -51,6 +51,9 @@ struct ReleaseRefusal {
 // The pod has the label and the controller that a Deployment's pods have.
 bool isOfDeployment(const kubeapi::Pod& pod);
 
+// Returns whether the pod's nodeSelector or node affinity names one node.
+bool selectsSingleNode(const kubeapi::Pod& pod);
+
 class ReleaseRules {
  public:
   ReleaseRules(const snapshot::Snapshot& snapshot, const simulation::EvictionApi& evictions);

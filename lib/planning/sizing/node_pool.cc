@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "conventions/instance_types.h"
 #include "conventions/node_keys.h"
+#include "planning/rules/future_pods.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/volumes/volume_needs.h"
 
@@ -142,12 +143,6 @@ void noteVolumesOf(const kubeapi::Pod& pod, const snapshot::ClusterObjects& obje
   }
 }
 
-// A failed pod of a ReplicaSet or DaemonSet has been replaced, and its successor is counted.
-bool mayRunAgain(const kubeapi::Pod& pod) {
-  return kubeapi::isTerminal(pod) && !snapshot::isControlledBy(pod, "ReplicaSet") &&
-         !conventions::belongsToNode(pod) && !conventions::wasRejectedForCapacity(pod);
-}
-
 void addPodsToPools(const snapshot::Snapshot& snapshot, std::vector<NodePool>& pools) {
   std::unordered_map<Symbol, std::pair<NodePool*, const kubeapi::Node*>> by_node;
   for (NodePool& pool : pools) {
@@ -196,13 +191,7 @@ void nameParts(const std::string& group, std::vector<PoolPart>& parts) {
   }
   for (PoolPart& part : parts) {
     const std::string distinction = distinctionOf(part, uses, parts.size());
-    if (distinction.empty()) {
-      part.pool.name = group;
-    } else if (group == part.type && distinction.find('=') != std::string::npos) {
-      part.pool.name = distinction;
-    } else {
-      part.pool.name = fmt::format("{} ({})", group, distinction);
-    }
+    part.pool.name = distinction.empty() ? group : fmt::format("{} ({})", group, distinction);
   }
 }
 

@@ -179,7 +179,7 @@ class TypeFinder {
     return false;
   }
 
-  // The user has not chosen the built-in types, so they must be no worse than today's type.
+  // The user has not chosen the built-in types, so they must be able to replace today's type.
   [[nodiscard]] bool isSuitable(const MachineType& type, const MachineType& today) const {
     if (type.name == today.name || type.has(MachineType::kArm) != today.has(MachineType::kArm) ||
         (type.has(MachineType::kSharesCores) && !types_.current.is_burstable))
@@ -195,10 +195,33 @@ class TypeFinder {
     if (!options_.instance_types.empty()) return true;
     if (type.memory_gib < std::min(kMinNodeMemoryGib, today.memory_gib)) return false;
     if (type.family == today.family) return true;
-    return type.has(MachineType::kCommon) && type.generation >= today.generation &&
-           !today.has(MachineType::kSpecialized) && !conventions::usesFeatureOfSeries(example_) &&
-           type.takesDisksOf(today) &&
-           (type.has(MachineType::kLocalDisk) || !today.has(MachineType::kLocalDisk));
+    return type.has(MachineType::kCommon) && !today.has(MachineType::kSpecialized) &&
+           !conventions::usesFeatureOfSeries(example_) &&
+           (type.takesDisksOf(today) || !pool_.has_volumes);
+  }
+
+  // Returns "" if the type is no worse than today's, or if the user has chosen it.
+  [[nodiscard]] const char* drawbackOf(const MachineType& type, const MachineType& today) const {
+    if (!options_.instance_types.empty() || type.family == today.family) return "";
+    if (type.generation < today.generation) return "may have slower cores";
+    if (!type.takesDisksOf(today)) return "takes other kinds of disks";
+    return today.has(MachineType::kLocalDisk) && !type.has(MachineType::kLocalDisk)
+               ? "has no local disk"
+               : "";
+  }
+
+  void addOrMention(NodeType type, const MachineType& known, const MachineType& today) {
+    constexpr double kClearlyLess = 0.95;
+    const std::string_view drawback = drawbackOf(known, today);
+    if (drawback.empty()) return add(std::move(type), nullptr);
+    const double share = type.price / types_.current.price;
+    // The newest generation comes closest to today's type.
+    if (known.cpu != today.cpu || known.memory_gib < today.memory_gib || share > kClearlyLess ||
+        known.generation <= mentioned_generation_)
+      return;
+    mentioned_generation_ = known.generation;
+    types_.cheaper_but_worse =
+        fmt::format("{} costs {:.0f} % less, but {}", known.name, 100 * (1 - share), drawback);
   }
 
   // Returns the prices that the user has given without sizes, by type in lower case.
@@ -238,7 +261,8 @@ class TypeFinder {
         if (known.family != today.family || !options_.instance_types.empty()) continue;
         type.origin = NodeType::Origin::kGeneric;
       }
-      if (isAllowed(known.name) && isSuitable(known, today)) add(std::move(type), nullptr);
+      if (isAllowed(known.name) && isSuitable(known, today))
+        addOrMention(std::move(type), known, today);
     }
   }
 
@@ -304,6 +328,7 @@ class TypeFinder {
   const ListedType* const own_row_;
   const PoolMachine machine_;
   std::set<std::string> matched_patterns_;
+  int mentioned_generation_ = -1;
 };
 
 }  // namespace

@@ -27,6 +27,7 @@ struct NodeType {
   double lost_discount_factor = 1;
   double limit_factor = 1;  // applies to volume limits and extended resources; at most 1
   std::int32_t max_volumes = INT32_MAX;
+  double default_pod_limit = 0;  // It is 0 if it is unknown, or if it does not depend on the type.
   bool changes_series = false;
   bool loses_local_disk = false;
 
@@ -38,7 +39,9 @@ struct NodeTypes {
   // The cheapest comes first. Except for today's type, there is none for which another offers as
   // much at no higher price.
   std::vector<NodeType> candidates = {};
-  std::vector<std::string> notes = {};          // about types that were left out
+  std::vector<std::string> notes = {};  // about types that were left out
+  // A type of the same size that costs clearly less, but that may be slower or lacks a local disk.
+  std::string cheaper_but_worse = {};
   std::optional<NodeType> with_more_pods = {};  // today's type with a higher pod limit
   std::string pod_limit_setting = {};           // what raises that limit
 };

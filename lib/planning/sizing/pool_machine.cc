@@ -18,6 +18,8 @@ using conventions::MachineType;
 // EKS and AKS reserve this much memory for each pod that a node allows.
 constexpr double kEksMemoryPerPod = 11 << 20;
 constexpr double kAksMemoryPerPod = 20 << 20;
+// GKE reserves 6 % of the first core, 1 % of the second, and less of each further one.
+constexpr double kGkeMilliCpuOfTwoCores = 70;
 // The kubelet's default. Managed node groups of EKS allow no more on most types.
 constexpr double kUsualPodLimit = 110;
 
@@ -137,6 +139,10 @@ std::optional<NodeType> PoolMachine::completed(NodeType type,
              allocatableAt(kBytesPerGib * type.size.memory_gib, kBytesPerGib * today.memory_gib,
                            offered_today.memory),
              podLimitOf(type, row)};
+  type.default_pod_limit = defaultPodLimit(type.name, row);
+  // GKE reserves 1,060m on a node with shared cores, but far less on other nodes.
+  if (known_ && known_->cloud == Cloud::kGoogle && current_.is_burstable && !type.is_burstable)
+    offered.cpu = allocatableAt(1000 * type.size.cpu, 2000, 2000 - kGkeMilliCpuOfTwoCores);
   if (has_pod_limit_by_type_ && offered.pods > offered_today.pods) {
     offered.memory =
         std::min(offered.memory, offered_today.memory +

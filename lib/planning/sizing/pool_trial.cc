@@ -286,7 +286,30 @@ Recommendation PoolTrial::accept(const NodeType& type, std::size_t count, Method
     if (method == Method::kShrink && !successors_.contains(id))
       result.removed_nodes.push_back(nodes[id].place.node);
   }
+  result.change = acceptedChange(method);
   return result;
+}
+
+NodeChange PoolTrial::acceptedChange(Method method) const {
+  const auto& nodes = cluster_.nodes();
+  NodeChange change{.creates_pool = method != Method::kShrink};
+  for (const Id id : new_nodes_) change.targets.push_back({nodes[id].object, daemons_});
+  for (const Id id : pool_.positions) {
+    if (change.creates_pool || !successors_.contains(id)) {
+      change.removed.push_back(nodes[id].place.node);
+    } else {
+      change.targets[successors_.at(id) - new_nodes_.front()] = {nodes[id].object};
+    }
+  }
+  for (const Id id : change.creates_pool ? pods_ : moving_) {
+    const SizingCluster::Pod& pod = cluster_.pods()[id];
+    change.targets[pod.node - new_nodes_.front()].pods.push_back(pod.object);
+  }
+  change.overloads = scheduler_overfills_ && std::ranges::any_of(pods_, [&](Id id) {
+                       const PodDemand& demand = cluster_.pods()[id].demand;
+                       return demand.expected.memory > demand.requested.memory;
+                     });
+  return change;
 }
 
 void PoolTrial::restore() {

@@ -54,8 +54,7 @@ class PoolTrial {
   // Leaves the nodes of the last trial that passed in the cluster.
   Recommendation accept(const NodeType& type, std::size_t count, Method method);
   void restore();
-  // After accept(): the new nodes, and the running pods that are evicted.
-  [[nodiscard]] const std::vector<Id>& newNodes() const { return new_nodes_; }
+  // After accept(): the running pods that are evicted.
   [[nodiscard]] const std::vector<Id>& restarted() const { return restarted_; }
   // After accept(): whether a scheduler, which counts only requests, overfills a node's memory.
   [[nodiscard]] bool schedulerOverfills() const { return scheduler_overfills_; }
@@ -76,6 +75,7 @@ class PoolTrial {
   // Also places the pods that stay together. Returns one of them that does not fit, or kNone.
   Id addNodes(const NodeType& type, std::size_t count, Method method);
   void removeNodes();
+  [[nodiscard]] NodeChange acceptedChange(Method method) const;
   void unplaceMoving();
   [[nodiscard]] std::vector<Id> hardestFirst(const Demand& usable) const;
   std::optional<Failure> findPlacement(const NodeType& type);

@@ -13,14 +13,12 @@
 namespace stowage::planning {
 namespace {
 
-// If this share of a pool's pods has neither a memory request nor a measurement, it keeps its
-// memory.
-constexpr double kManyUnknownPods = 0.2;
 // If this share of its pod slots is taken, a pool is also sized with a higher limit.
 constexpr double kManyPodSlots = 0.6;
 // In units of SizingCluster::effort(). A trial that passes takes about 13 for each pod.
 constexpr std::size_t kSizingEffortPerPod = 60;
 constexpr std::size_t kSizingEffortPerCluster = 100000;
+constexpr std::size_t kMaxQuickSizingEffort = 1500000;
 
 class PoolSizer {
  public:
@@ -30,7 +28,8 @@ class PoolSizer {
         cluster_(scope, pools),
         spare_(cluster_),
         relations_(cluster_),
-        warnings_(cluster_, relations_) {}
+        warnings_(cluster_, relations_),
+        judge_(scope) {}
 
   PoolSizing size(const NodePool& pool) {
     const NodeTypes types = nodeTypesFor(pool, options_, cluster_.scope().prices());
@@ -45,7 +44,7 @@ class PoolSizer {
     PoolTrial trial(cluster_, spare_, relations_, pool, types.current);
     considered_.insert(trial.pods().begin(), trial.pods().end());
     const SizeLimits limits{
-        hasManyUnknownPods(trial),
+        hasUnknownDemand(pool.pods, "memory", cluster_.scope().snapshot()),
         base_effort_ + kSizingEffortPerPod * (trial.pods().size() + pool.nodes.size())};
     result.higher_pod_limit = findHigherPodLimit(trial, pool, types, limits);
     SizeChoice choice = searchSize(trial, cluster_, spare_, pool, types, limits);
@@ -58,8 +57,9 @@ class PoolSizer {
       return result;
     }
     result.recommended = trial.accept(*choice.type, choice.count, choice.method);
-    warnings_.addLosses(trial, *result.recommended);
-    result.warnings = warnings_.about(pool, trial, types.current, choice);
+    Recommendation& next = *result.recommended;
+    next.risks = judge_.risksOf(next.change, cluster_.scope().options().start_first);
+    result.warnings = warnings_.about(pool, trial, types.current, choice, next.risks);
     if (result.higher_pod_limit &&
         result.higher_pod_limit->shape.cost >= result.recommended->shape.cost)
       result.higher_pod_limit.reset();
@@ -104,21 +104,13 @@ class PoolSizer {
         {choice.count, types.current.name, types.current.size, cost, pool.listPriceOf(cost)}};
   }
 
-  [[nodiscard]] bool hasManyUnknownPods(const PoolTrial& trial) const {
-    const auto unknown = std::ranges::count_if(trial.pods(), [&](SizingCluster::Id id) {
-      const PodDemand& demand = cluster_.pods()[id].demand;
-      return !demand.is_measured && demand.requested.memory == 0;
-    });
-    return unknown > 0 && static_cast<double>(unknown) >=
-                              kManyUnknownPods * static_cast<double>(trial.pods().size());
-  }
-
   const SizingOptions& options_;
   const std::size_t base_effort_;
   SizingCluster cluster_;
   SpareCapacity spare_;
   const PodRelations relations_;
   const SizingWarnings warnings_;
+  const RiskJudge judge_;
   std::unordered_set<SizingCluster::Id> considered_;
   std::set<std::string> notes_;
 };
@@ -131,10 +123,19 @@ Capacity capacityAfter(const Recommendation& recommendation) {
           .memory_gib = count * each.memory / (1 << 30),
           .cost = recommendation.shape.cost,
           .list_price = recommendation.shape.list_price,
-          .listed_nodes = recommendation.shape.list_price > 0 ? recommendation.shape.nodes : 0};
+          .listed_nodes = recommendation.shape.list_price > 0 ? recommendation.shape.nodes : 0,
+          .listed_cost = recommendation.shape.list_price > 0 ? recommendation.shape.cost : 0};
 }
 
 }  // namespace
+
+bool isQuickToSize(const SavingScope& scope) {
+  const auto pods = std::ranges::count_if(scope.objects().all<kubeapi::Pod>(), [](const auto& pod) {
+    return snapshot::isActive(*pod) && !conventions::belongsToNode(*pod);
+  });
+  return kSizingEffortPerCluster + kSizingEffortPerPod * static_cast<std::size_t>(pods) <=
+         kMaxQuickSizingEffort;
+}
 
 RightSizing rightSize(const SavingScope& scope, const SizingOptions& options,
                       const snapshot::Progress& progress) {

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "planning/cost/saving.h"
+#include "planning/questions/risks.h"
 #include "snapshot/progress.h"
 
 namespace stowage::planning {
@@ -55,17 +56,11 @@ struct Recommendation {
   // A node count with which kube-scheduler places all pods, if one was found that costs less than
   // today.
   std::optional<std::size_t> nodes_with_kube_scheduler;
-  std::vector<std::string> lost_data;  // an entry for each workload
-  // The entries of `lost_data` that are more than temporary files, caches or sockets.
-  std::vector<std::string> lasting_data;
-  std::vector<std::string> host_path_workloads;  // those whose lasting data is in a hostPath
-  std::vector<std::string> empty_dir_workloads;  // likewise for an emptyDir
-  std::vector<std::string> outage_workloads;     // single replicas, and pods without a controller
+  NodeChange change;
+  Risks risks;
   // If this is not empty, the pool is not replaced. Only these nodes are drained and removed, and
   // the fields above count only their pods.
   std::vector<Symbol> removed_nodes;
-  std::size_t interrupted_pods = 0;  // restarted pods of Jobs, or without a controller
-  bool overloads_memory = false;     // A scheduler would put too much memory usage on a node.
 };
 
 // What a pool could save with today's type if its nodes allowed more pods.
@@ -105,6 +100,9 @@ struct RightSizing {
   bool counts_usage = false;
   std::vector<std::string> notes;
 };
+
+// The work grows with the number of pods. Above a limit, it is too much for a quick answer.
+bool isQuickToSize(const SavingScope& scope);
 
 RightSizing rightSize(const SavingScope& scope, const SizingOptions& options = {},
                       const snapshot::Progress& progress = {});

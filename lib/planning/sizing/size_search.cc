@@ -234,6 +234,8 @@ class SizeSearch {
           "does";
     } else if (!has_candidates) {
       best_.reason = "no comparable type that was allowed is large enough for its pods";
+    } else if (!types.cheaper_but_worse.empty()) {
+      best_.reason = types.cheaper_but_worse + " (--instance-types compares it)";
     } else if (!types.notes.empty()) {
       best_.reason = "none of the types that could be compared saves " + gain;
     } else if (trial_.zones() > 1 && trial_.zones() == pool_.nodes.size()) {

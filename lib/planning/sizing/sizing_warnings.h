@@ -2,11 +2,7 @@
 // arguments outlive it.
 #pragma once
 
-#include <cstddef>
-#include <cstdint>
-#include <set>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "planning/sizing/size_search.h"
@@ -15,26 +11,17 @@ namespace stowage::planning {
 
 class SizingWarnings {
  public:
-  SizingWarnings(const SizingCluster& cluster, const PodRelations& relations);
+  SizingWarnings(const SizingCluster& cluster, const PodRelations& relations)
+      : cluster_(cluster), relations_(relations) {}
 
-  // Both functions expect a trial on which accept() was called.
-  void addLosses(const PoolTrial& trial, Recommendation& recommendation) const;
-  // Returns whole sentences.
+  // Returns whole sentences. It expects a trial on which accept() was called.
   [[nodiscard]] std::vector<std::string> about(const NodePool& pool, const PoolTrial& trial,
-                                               const NodeType& today,
-                                               const SizeChoice& choice) const;
+                                               const NodeType& today, const SizeChoice& choice,
+                                               const Risks& risks) const;
 
  private:
-  [[nodiscard]] std::vector<const char*> restartRisksOf(SizingCluster::Id id) const;
-  // Returns how many more such pods the new nodes could take.
-  [[nodiscard]] double freeSlotsFor(const Demand& requested, const PoolTrial& trial) const;
-  [[nodiscard]] std::set<std::string> autoscaledBeyond(const PoolTrial& trial) const;
-
   const SizingCluster& cluster_;
   const PodRelations& relations_;
-  const simulation::EvictionApi evictions_;
-  // How many more pods the HorizontalPodAutoscaler of each workload may add.
-  std::unordered_map<std::string, std::int64_t> growth_;
 };
 
 }  // namespace stowage::planning

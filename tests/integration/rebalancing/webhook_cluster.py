@@ -40,7 +40,7 @@ class WebhookCluster(LiveCluster):
         self.service.close()
         super().close()
 
-    def start(self, config):
+    def start(self, config, **more_values):
         self.control("start-scheduler")
         self.k("create", "priorityclass", "high", "--value=1000")
         scheduler = {
@@ -50,7 +50,7 @@ class WebhookCluster(LiveCluster):
             "evictionWebhook": {"enabled": True},
             "config": {"startFirst": {"enabled": True}} | config,
         }
-        values = {"scheduler": scheduler, "operator": {"enabled": False}, "crds": {"install": False}}
+        values = {"scheduler": scheduler | more_values, "operator": {"enabled": False}, "crds": {"install": False}}
         (self.folder / "values.json").write_text(json.dumps(values))
         self.apply_chart()
         self.webhook = Webhook(self.connect(), self.folder)

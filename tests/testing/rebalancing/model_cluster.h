@@ -168,6 +168,7 @@ class ModelCluster final : private rebalancing::Cluster {
   std::size_t pod_quota = SIZE_MAX;  // It covers all namespaces.
   base::Result<std::shared_ptr<const snapshot::UsageSample>> usage =
       base::fail(base::Code::kNotFound, "metrics.k8s.io is not served");
+  base::Result<std::vector<kubeapi::PodPtr>> succeeded_pods;
   base::Result<std::string> autoscaler_status = base::fail(base::Code::kNotFound, "not found");
   bool may_store_history = true;
   bool may_read_controllers = true;
@@ -190,6 +191,7 @@ class ModelCluster final : private rebalancing::Cluster {
   }
   base::Result<std::shared_ptr<const snapshot::UsageSample>> podUsage() override { return usage; }
   base::Result<std::string> autoscalerStatus() override { return autoscaler_status; }
+  base::Result<std::vector<kubeapi::PodPtr>> succeededPods() override { return succeeded_pods; }
   drains::DrainSummary drainSummary();
   base::Result<std::string> versionOf(const rebalancing::ObjectName& object) override;
   rebalancing::ReservationResult withReservations(Call call) override;

@@ -164,6 +164,36 @@ TEST_F(SetupAdvice, OmitsRoutingBesideHami) {
   EXPECT_THAT(advice(), AllOf(Not(HasSubstr("routing.enabled=true")), HasSubstr("HAMi")));
 }
 
+TEST_F(SetupAdvice, OmitsRoutingBesideTheSchedulerOfLinstor) {
+  runImage("storage", "quay.io/piraeusdatastore/linstor-scheduler-extender:v0.3.2");
+  EXPECT_THAT(advice(), AllOf(Not(HasSubstr("routing.enabled=true")), HasSubstr("LINSTOR")));
+}
+
+TEST_F(SetupAdvice, KeepsTheExcludedNamespacesOfAnInstallationWithoutRouting) {
+  install().excluded_namespaces = "mine,yours";
+  runImage("images", "registry:2");
+  EXPECT_THAT(advice(),
+              HasSubstr("--set 'scheduler.routing.excludedNamespaces={images,mine,yours}'"));
+}
+
+TEST_F(SetupAdvice, PassesTheNameOfANamespaceAsText) {
+  runImage("'2024'", "registry:2");
+  EXPECT_THAT(advice(), HasSubstr("--set-string 'scheduler.routing.excludedNamespaces={2024}'"));
+}
+
+TEST_F(SetupAdvice, NamesThePodWhoseDeletionEndsADeadlock) {
+  InstalledProgram& scheduler = install();
+  scheduler.pods = 2;
+  given.routing.emplace();
+  given.pod_webhook_namespaces = {"shop"};
+  add("{kind: Pod, spec: {schedulerName: stowage-scheduler, containers: [{name: c}]}, metadata: "
+      "{name: hook, namespace: shop, annotations: {stowage.dev/routed: 'true'}, ownerReferences: "
+      "[{apiVersion: apps/v1, kind: ReplicaSet, controller: true, name: hook, uid: hook}]}}");
+  EXPECT_THAT(checkText(checkCluster(given, cluster)), HasSubstr("delete pod hook"));
+  scheduler.ready = 1;
+  EXPECT_THAT(checkText(checkCluster(given, cluster)), Not(HasSubstr("delete pod hook")));
+}
+
 TEST_F(SetupAdvice, ExcludesTheNamespacesThatStowageNeedsToStart) {
   runImage("edge", "registry.k8s.io/ingress-nginx/controller:v1@sha256:0");
   runImage("kafka", "confluentinc/cp-schema-registry:7");

@@ -134,6 +134,28 @@ TEST_F(Questions, WhyARolloutHangsOnSpreadConstraints) {
   EXPECT_THAT(textsOf(found).front(), HasSubstr("matchLabelKeys: [pod-template-hash]"));
 }
 
+// kubernetes-sigs/karpenter#2257: the constraint asks for more zones than there are.
+TEST_F(Questions, WhyEvenZonesViolateMinDomains) {
+  add(node("n1").zone("a"));
+  add(node("n2").zone("b"));
+  add(replica("web-1", "v1").node("n1"));
+  add(replica("web-2", "v1").node("n2"));
+  PodBuilder third = replica("web-3", "v1").spread(1, "topology.kubernetes.io/zone", "app=web");
+  third.edit().spec.spread.front().min_domains = 3;
+  add(third);
+  const Explanation found = explainPod("web-3");
+  EXPECT_THAT(found.groups.at(0).nearest.at(0).detail, HasSubstr("minDomains (3)"));
+  EXPECT_THAT(textsOf(found), Contains(HasSubstr("remove minDomains")));
+  EXPECT_TRUE(found.autoscaler->helps) << found.autoscaler->text;
+}
+
+TEST_F(Questions, WhyNoNodeHasAMisspeltTopologyKey) {
+  add(node("n1").label("kubernetes.io/hostname", "n1"));
+  add(replica("web", "v1").spread(1, "kubernetes/hostname", "app=web"));
+  EXPECT_THAT(textsOf(explainPod("web")).front(),
+              HasSubstr("kubernetes/hostname to kubernetes.io/hostname"));
+}
+
 // zimmertr/Kubernetes-Manifests#498: nodes with taints count in the spread.
 TEST_F(Questions, WhyTaintedNodesCountInTheSpread) {
   add(node("n1").zone("a"));

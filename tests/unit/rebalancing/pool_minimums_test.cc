@@ -156,6 +156,19 @@ TEST_F(PoolMinimumTest, AGroupAtItsMinimumTakesThePodsOfOthers) {
   EXPECT_THAT(cluster.plan().notes, Not(Contains(HasSubstr("minimum"))));
 }
 
+TEST_F(PoolMinimumTest, AFinishedJobKeepsItsNodeUnlessAnAutoscalerRuns) {
+  cluster.setNode(makeNode("large").cpu("32").memory("128Gi"));
+  PodBuilder job = makePod("nightly").owner("Job", "nightly").cpu("20").node("large");
+  job.edit().status.phase = "Succeeded";
+  cluster.succeeded_pods = std::vector{job.build()};
+  const auto is_kept = Contains(::testing::Field(&rebalancing::Plan::Kept::cause, "FuturePod"));
+  cluster.run(10s);
+  EXPECT_THAT(cluster.plan().kept, is_kept);
+  setMinimum("base", 1);
+  cluster.run(10min);
+  EXPECT_THAT(cluster.plan().kept, Not(is_kept));
+}
+
 TEST_F(PoolMinimumTest, NodesAboveTheMinimumCanGo) {
   setMinimum("base", 1);
   EXPECT_EQ(podsOnPeakNodes(), 4U);

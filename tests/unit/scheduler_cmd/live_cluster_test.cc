@@ -54,5 +54,11 @@ TEST_F(LiveClusterTest, WritesTheHistoryOnTheVersionThatItHasRead) {
   EXPECT_EQ(savingAfter(503), base::Code::kUnavailable);
 }
 
+TEST_F(LiveClusterTest, ListsAllPagesOfSucceededPods) {
+  api_.answer(R"({"metadata": {"continue": "next"}, "items": [{"metadata": {"name": "a"}}]})");
+  api_.answer(R"({"items": [{"metadata": {"name": "b"}}]})");
+  EXPECT_EQ(cluster_.succeededPods().value().size(), 2U);
+}
+
 }  // namespace
 }  // namespace stowage::scheduler_cmd

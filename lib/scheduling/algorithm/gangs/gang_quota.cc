@@ -75,23 +75,29 @@ Amounts stillToCome(const Gang& gang) {
   return rest;
 }
 
+std::string whyOverQuota(const kubeapi::ResourceQuota& quota, const Amounts& wanted,
+                         const Amounts& promised) {
+  for (const auto& [key, hard] : quota.hard) {
+    const Symbol resource = resourceOfQuota(key.view());
+    const Symbol& charged = key.view().starts_with("limits.") ? key : resource;
+    const std::int64_t amount = amountIn(wanted, charged);
+    if (amount == 0) continue;
+    const kubeapi::Quantity* used = kubeapi::findResource(quota.used, key);
+    const std::int64_t left = kubeapi::amountOf(resource, hard) -
+                              (used == nullptr ? 0 : kubeapi::amountOf(resource, *used));
+    if (kubeapi::saturatingAdd(amount, amountIn(promised, charged)) <= left) continue;
+    return fmt::format(
+        "ResourceQuota {} has no capacity for {} more of {}{}", quota.meta.name.view(),
+        quantityOf(resource, amount).toString(), base::oneLine(key.view(), 317),
+        amount <= left ? " in addition to the pods that other gangs have yet to create" : "");
+  }
+  return {};
+}
+
 std::string whyOverQuota(const GangTable& table, const Symbol& ns, const Amounts& wanted,
                          const Amounts& promised) {
   for (const auto& [name, quota] : table.quotasIn(ns)) {
-    for (const auto& [key, hard] : quota->hard) {
-      const Symbol resource = resourceOfQuota(key.view());
-      const Symbol& charged = key.view().starts_with("limits.") ? key : resource;
-      const std::int64_t amount = amountIn(wanted, charged);
-      if (amount == 0) continue;
-      const kubeapi::Quantity* used = kubeapi::findResource(quota->used, key);
-      const std::int64_t left = kubeapi::amountOf(resource, hard) -
-                                (used == nullptr ? 0 : kubeapi::amountOf(resource, *used));
-      if (kubeapi::saturatingAdd(amount, amountIn(promised, charged)) <= left) continue;
-      return fmt::format(
-          "ResourceQuota {} has no capacity for {} more of {}{}", name.view(),
-          quantityOf(resource, amount).toString(), base::oneLine(key.view(), 317),
-          amount <= left ? " in addition to the pods that other gangs have yet to create" : "");
-    }
+    if (std::string why = whyOverQuota(*quota, wanted, promised); !why.empty()) return why;
   }
   return {};
 }

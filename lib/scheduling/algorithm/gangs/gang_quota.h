@@ -18,5 +18,7 @@ Amounts stillToCome(const Gang& gang);
 // set aside for the future pods of other gangs, and counts as used.
 std::string whyOverQuota(const GangTable& table, const Symbol& ns, const Amounts& wanted,
                          const Amounts& promised = {});
+std::string whyOverQuota(const kubeapi::ResourceQuota& quota, const Amounts& wanted,
+                         const Amounts& promised = {});
 
 }  // namespace stowage::scheduling

@@ -1,0 +1,35 @@
+// Asks what a drain does to each workload, and compares that with the installed settings.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+
+#include "check/check_input.h"
+#include "cmd/kubectl-stowage/command.h"
+#include "drains/drain_forecast.h"
+
+namespace stowage::kubectl {
+
+struct DrainQuestion {
+  // It is nullopt if Stowage's scheduler is not installed, or if its settings were not read.
+  std::optional<check::InstalledProgram> installed = {};
+};
+
+// The workloads themselves are in Answer::forecast.
+struct DrainReport {
+  std::string installation = {};  // This says how the installed settings differ, if they do.
+  bool protects_less = false;     // The webhook for all namespaces would protect more workloads.
+  bool blocks_today = false;
+};
+
+// Reads the settings of the installed scheduler. `session` is null for files.
+DrainQuestion drainQuestionFor(const snapshot::Snapshot& snapshot, Session* session);
+
+// Assumes the eviction webhook for all namespaces. Without `nodes`, all nodes are drained.
+drains::DrainForecast forecastWithWebhook(const snapshot::Snapshot& snapshot,
+                                          std::span<const base::Symbol> nodes = {});
+DrainReport answerDrain(const DrainQuestion& question, const snapshot::Snapshot& snapshot,
+                        drains::DrainForecast& forecast);
+
+}  // namespace stowage::kubectl

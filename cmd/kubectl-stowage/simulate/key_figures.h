@@ -1,0 +1,14 @@
+// The three figures with which an HTML report opens. A pure function.
+#pragma once
+
+#include <vector>
+
+#include "cmd/kubectl-stowage/simulate/html_page.h"
+#include "cmd/kubectl-stowage/simulate/question.h"
+
+namespace stowage::kubectl {
+
+// The result is empty unless the answer is about a saving or about a drain of all nodes.
+std::vector<KeyFigure> keyFiguresOf(const Answer& answer);
+
+}  // namespace stowage::kubectl

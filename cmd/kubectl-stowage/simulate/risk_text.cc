@@ -1,0 +1,125 @@
+#include "cmd/kubectl-stowage/simulate/risk_text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "base/plural.h"
+#include "input/missing_input.h"
+
+namespace stowage::kubectl {
+namespace {
+
+using planning::Hazard;
+using planning::Risk;
+
+struct HazardWords {
+  const char* name;
+  const char* effect;  // It completes "if you", and {} stands for the affected workloads.
+};
+// The rows are in the order of planning::Hazard.
+constexpr auto kHazardWords = std::to_array<HazardWords>({
+    {"maxReplicas", ""},
+    {"temporaryFiles", "delete the temporary files of {}"},
+    {"criticalPod", "restart critical pods of {}"},
+    {"startsFirst", "let replacement pods start first"},
+    {"optOut", "override the opt-out of {}"},
+    {"budget", "override the budget of {}"},
+    {"operatorPod", "restart pods of {}"},
+    {"progress", "lose the progress of {}"},
+    {"poolSelector", "update the pool selector of {}"},
+    {"outage", "allow a brief outage of {}"},
+    {"noController", "delete {} for good"},
+    {"emptyDirData", "delete the emptyDir data of {}"},
+    {"unknownDemand", "first measure or set the requests of {}"},
+    {"noNodeLater", "leave no node for the next pod of {}"},
+    {"hostPathData", "lose the hostPath data of {}"},
+});
+static_assert(kHazardWords.size() == static_cast<std::size_t>(Hazard::kHostPathData) + 1);
+
+// Users must see whose data or database is at stake. Other workloads are only counted.
+std::string effectOn(const std::set<std::string>& workloads, Hazard hazard) {
+  const char* noun = hazard == Hazard::kProgress       ? "Job"
+                     : hazard == Hazard::kNoController ? "pod"
+                                                       : "workload";
+  std::string names = base::counted(workloads.size(), noun);
+  if (workloads.size() == 1 && hazard != Hazard::kTemporaryFiles) {
+    names = *workloads.begin();
+  } else if (hazard == Hazard::kOperatorPod || hazard == Hazard::kEmptyDirData ||
+             hazard >= Hazard::kNoNodeLater) {
+    names += " such as " + *workloads.rbegin();  // StatefulSets sort last.
+  }
+  return fmt::format(fmt::runtime(kHazardWords.at(static_cast<std::size_t>(hazard)).effect), names);
+}
+
+std::string interruptionsOf(const planning::Risks& risks) {
+  std::set<std::string> others;
+  for (const auto& [hazard, workloads] : risks.workloads) {
+    if (riskOf(hazard) == Risk::kInterruption) others.insert(workloads.begin(), workloads.end());
+  }
+  const std::size_t down =
+      risks.has(Hazard::kOutage) ? risks.workloads.at(Hazard::kOutage).size() : 0;
+  const std::size_t more = others.size() - down;
+  const auto are = [](std::size_t count) { return count == 1 ? "is" : "are"; };
+  if (down == 0)
+    return fmt::format(", if {} {} interrupted", base::counted(more, "workload"), are(more));
+  return fmt::format(", if {} {} down while {}{}", base::counted(down, "workload"), are(down),
+                     down == 1 ? "it restarts" : "they restart",
+                     more > 0 ? fmt::format(", and {} more {} interrupted", more, are(more)) : "");
+}
+
+}  // namespace
+
+std::vector<Concession> concessionsOf(const planning::Action& action) {
+  using planning::Change;
+  std::vector<Concession> concessions;
+  const auto add_hazards = [&](Risk lowest, Risk highest) {
+    for (const auto& [hazard, workloads] : action.risks.workloads) {
+      if (hazard != Hazard::kMaxReplicas && riskOf(hazard) >= lowest && riskOf(hazard) <= highest)
+        concessions.push_back({effectOn(workloads, hazard), hazard < Hazard::kStartsFirst});
+    }
+  };
+  add_hazards(Risk::kNone, Risk::kInterruption);
+  for (const Change change : action.plan.changes) {
+    if (change == Change::kPreferences) concessions.push_back({"ignore scheduling preferences"});
+    if (change == Change::kHeadroom)
+      concessions.push_back({"give up the spare capacity for a node failure"});
+    if (change == Change::kZones)
+      concessions.push_back({"give up the protection against a zone failure"});
+  }
+  if (action.kind == planning::Action::Kind::kResize && action.plan.change.overloads)
+    concessions.push_back({"first raise memory requests that are too low"});
+  add_hazards(Risk::kEmptyDirData, Risk::kHostPathData);
+  return concessions;
+}
+
+std::string drawbackOf(const planning::Risks& risks, const planning::NodeChange& change) {
+  if (risks.worst == Risk::kEmptyDirData || risks.worst == Risk::kHostPathData)
+    return ", but that loses data on the old nodes";
+  if (risks.has(Hazard::kNoNodeLater)) {
+    const std::set<std::string>& names = risks.workloads.at(Hazard::kNoNodeLater);
+    return ", but that leaves no node for the next pod of " +
+           input::firstFewNames({names.begin(), names.end()});
+  }
+  if (risks.has(Hazard::kUnknownDemand))
+    return ", but many pods have no requests, so the remaining nodes may not be enough";
+  if (change.overloads) return ", but that overloads the CPU or memory of nodes";
+  const bool has_allowed = std::ranges::any_of(
+      risks.workloads, [&](const auto& each) { return riskOf(each.first) > risks.worst; });
+  return (has_allowed ? ", with the disruption that you have allowed" : "") +
+         (risks.worst == Risk::kInterruption ? interruptionsOf(risks) : "");
+}
+
+const char* nameOfHazard(Hazard hazard) {
+  return kHazardWords.at(static_cast<std::size_t>(hazard)).name;
+}
+
+const char* nameOfRisk(Risk risk) {
+  constexpr std::array kNames = {"none",         "interruption", "failover",
+                                 "emptyDirData", "overload",     "hostPathData"};
+  return kNames.at(static_cast<std::size_t>(risk));
+}
+
+}  // namespace stowage::kubectl
