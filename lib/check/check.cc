@@ -23,12 +23,16 @@ std::vector<CheckFinding> checkPodsAndNodes(const CheckInput& input,
   checkPreemption(input, snapshot, findings);
   checkFullNodes(input, snapshot, findings);
   checkPlacementRisks(snapshot, findings);
-  if (findings.empty())
-    findings.push_back({Severity::kGood, "objects",
-                        fmt::format("nothing is wrong with {} and {}",
-                                    explain::counted(objects.all<kubeapi::Pod>().size(), "pod"),
-                                    explain::counted(objects.all<kubeapi::Node>().size(), "node")),
-                        ""});
+  const bool is_fine = findings.empty();
+  checkDrains(input, snapshot, findings);
+  if (is_fine)
+    findings.push_back(
+        {Severity::kGood, "objects",
+         fmt::format("{} with {} and {}",
+                     findings.empty() ? "nothing is wrong" : "there is no other problem",
+                     explain::counted(objects.all<kubeapi::Pod>().size(), "pod"),
+                     explain::counted(objects.all<kubeapi::Node>().size(), "node")),
+         ""});
   return findings;
 }
 
@@ -45,7 +49,6 @@ std::vector<CheckFinding> checkObjects(const snapshot::Snapshot& snapshot) {
   checkReleases(nullptr, snapshot, findings);
   checkBackups(snapshot, findings);
   checkOwnBudgets(inputFromFiles(snapshot), snapshot, findings);
-  checkDrains({}, snapshot, findings);
   sortBySeverity(findings);
   return findings;
 }
@@ -63,7 +66,6 @@ std::vector<CheckFinding> checkCluster(const CheckInput& input,
   checkKarpenterOptOuts(input, snapshot, findings);
   checkPodMovers(input, snapshot, findings);
   checkEvictionWebhook(input, snapshot, findings);
-  checkDrains(input, snapshot, findings);
   checkDuplicateSchedulers(input.scheduled, findings);
   for (const std::string& text : input.unread)
     findings.push_back({Severity::kNote, "not-checked", text, ""});

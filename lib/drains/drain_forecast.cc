@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <tuple>
 #include <unordered_map>
 #include <unordered_set>
@@ -15,9 +16,8 @@
 #include "drains/eviction_holds.h"
 #include "drains/hold_deadlines.h"
 #include "drains/surge_health.h"
-#include "kubeapi/decode.h"
 #include "kubeapi/owners.h"
-#include "scheduling/algorithm/gangs/gang_quota.h"
+#include "planning/rules/quotas.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::drains {
@@ -45,6 +45,12 @@ DrainCause drainCauseOf(planning::ReleaseCause cause) {
   }
 }
 
+// These are the pods of Argo Rollouts, DeploymentConfigs and plain ReplicaSets.
+bool isInterchangeable(const kubeapi::Pod& pod) {
+  return pod.spec.volumes.empty() && (snapshot::isControlledBy(pod, "ReplicaSet") ||
+                                      snapshot::isControlledBy(pod, "ReplicationController"));
+}
+
 bool hasProbe(const kubeapi::Pod& pod) {
   return std::ranges::any_of(pod.spec.containers, [](const kubeapi::Container& each) {
     return each.has_readiness_probe || each.startup_seconds > 0;
@@ -53,7 +59,8 @@ bool hasProbe(const kubeapi::Pod& pod) {
 
 // Such a budget comes from a manifest, and not from an API server.
 bool lacksStatus(const kubeapi::PodDisruptionBudget& budget) {
-  return budget.meta.generation == 0 && budget.expected_pods == 0 && budget.current_healthy == 0;
+  return budget.meta.generation == 0 && budget.meta.resource_version.empty() &&
+         budget.expected_pods == 0 && budget.current_healthy == 0;
 }
 
 void decide(WorkloadForecast& out, DrainOutcome outcome, DrainCause cause, std::string why) {
@@ -68,15 +75,10 @@ class Forecaster {
       : rules_(rules),
         objects_(rules.snapshot().objects),
         evictions_(rules.disruption().evictions()),
-        named_(nodes.begin(), nodes.end()) {
+        named_(nodes.begin(), nodes.end()),
+        quotas_(rules.snapshot()) {
     for (const kubeapi::NodePtr& node : objects_.all<kubeapi::Node>()) {
       if (conventions::isVirtual(*node)) virtual_.insert(node->meta.name);
-    }
-    kubeapi::Decoder<kubeapi::ResourceQuota> decoder;
-    for (const snapshot::AdmissionObject& each : rules.snapshot().admission) {
-      if (each.kind != "ResourceQuota") continue;
-      if (const auto quota = decoder.object(each.json); quota && !(*quota)->scoped)
-        quotas_.emplace((*quota)->meta.ns, *quota);
     }
   }
 
@@ -133,12 +135,18 @@ class Forecaster {
     return names_node ? "its template names its node" : "";
   }
 
-  [[nodiscard]] std::string whyQuotaRefuses(const kubeapi::Pod& pod) const {
-    for (auto [each, end] = quotas_.equal_range(pod.meta.ns); each != end; ++each) {
-      std::string why = scheduling::whyOverQuota(*each->second, scheduling::quotaUseOf(pod));
-      if (!why.empty()) return why;
+  // Several workloads can share a budget, as the OSDs of Rook do.
+  [[nodiscard]] std::int32_t tiedPodsOf(const kubeapi::PodDisruptionBudget& budget) const {
+    if (!tied_pods_) {
+      tied_pods_.emplace();
+      for (const kubeapi::PodPtr& pod : objects_.all<kubeapi::Pod>()) {
+        if (!snapshot::isActive(*pod) || !isDrained(pod) || conventions::belongsToNode(*pod) ||
+            whyTiedToNode(*pod).empty())
+          continue;
+        ++(*tied_pods_)[evictions_.dryRun(*pod).budget.get()];
+      }
     }
-    return {};
+    return (*tied_pods_)[&budget];
   }
 
   // Returns whether the drain stops at one of the pods, or may do so.
@@ -148,7 +156,6 @@ class Forecaster {
              "it has no controller, so kubectl drain deletes it only with --force");
       return true;
     }
-    std::map<const kubeapi::PodDisruptionBudget*, std::int32_t> never_return;
     for (const kubeapi::PodPtr& pod : evicted) {
       simulation::EvictionApi::Answer answer = evictions_.dryRun(*pod);
       if (!answer.refusal.empty()) {
@@ -158,9 +165,11 @@ class Forecaster {
       }
       if (answer.budget == nullptr) continue;
       const std::string tie = whyTiedToNode(*pod);
-      if (tie.empty() || ++never_return[answer.budget.get()] <= answer.budget->disruptions_allowed)
-        continue;
+      if (tie.empty() || tiedPodsOf(*answer.budget) <= answer.budget->disruptions_allowed) continue;
       out.pod = pod;
+      // The first of them is evicted, and that may be the only pod of this workload.
+      out.depends_on_timing =
+          std::cmp_less_equal(evicted.size(), answer.budget->disruptions_allowed);
       decide(out, DrainOutcome::kBlocks, DrainCause::kTiedToNode,
              tie + ", so its PodDisruptionBudget waits for pods that cannot come back");
       return true;
@@ -172,7 +181,10 @@ class Forecaster {
     const auto budgets = evictions_.budgetsOf(*out.pod);
     const kubeapi::PodDisruptionBudget& budget = *budgets.front();
     decide(out, DrainOutcome::kBlocks, DrainCause::kStrictBudget, std::move(refusal));
-    if (budgets.size() > 1) return;
+    if (budgets.size() > 1) {
+      out.cause = DrainCause::kSeveralBudgets;
+      return;
+    }
     if (lacksStatus(budget)) {
       decide(out, DrainOutcome::kUnknown, DrainCause::kInputMissing,
              fmt::format("PodDisruptionBudget {} has no status", budget.meta.name.view()));
@@ -185,7 +197,7 @@ class Forecaster {
       return evictions_.budgetsOf(*pod) != budgets;
     };
     if (!why_not) {
-      const std::string quota = whyQuotaRefuses(*out.pod);
+      const std::string quota = quotas_.whyNoSecondPod(*out.pod);
       if (quota.empty()) return protect(DrainCause::kReleased, out);
       out.cause = DrainCause::kQuota;
       out.why += "; " + quota;
@@ -199,7 +211,7 @@ class Forecaster {
       out.with_stowage = DrainOutcome::kUnknown;
       out.cause = DrainCause::kInputMissing;
       out.why = std::move(why_not->why);
-    } else {
+    } else if (planning::isOfDeployment(*out.pod)) {
       out.why += "; " + why_not->why;
     }
   }
@@ -258,11 +270,15 @@ class Forecaster {
       decide(out, DrainOutcome::kOutage, drainCauseOf(refusal->cause), std::move(refusal->why));
       out.rule = planning::causeName(refusal->cause);
       if (out.cause == DrainCause::kInputMissing) out.with_stowage = DrainOutcome::kUnknown;
+      if (out.cause == DrainCause::kNoDeployment) {
+        out.why = "only a Deployment can start a second pod first";
+        if (isInterchangeable(pod)) out.cause = DrainCause::kOtherController;
+      }
     } else if (std::ranges::any_of(ready, lacks_time)) {
       decide(out, DrainOutcome::kOutage, DrainCause::kSpotNode,
              "its spot node could disappear before the pod has stopped");
       out.rule = "on a spot node";
-    } else if (std::string quota = whyQuotaRefuses(pod); !quota.empty()) {
+    } else if (std::string quota = quotas_.whyNoSecondPod(pod); !quota.empty()) {
       decide(out, DrainOutcome::kOutage, DrainCause::kQuota, std::move(quota));
       out.rule = "ResourceQuota";
     } else {
@@ -284,8 +300,9 @@ class Forecaster {
   const snapshot::ClusterObjects& objects_;
   const simulation::EvictionApi& evictions_;
   const std::unordered_set<Symbol> named_;
+  const planning::Quotas quotas_;
   std::unordered_set<Symbol> virtual_;
-  std::multimap<Symbol, kubeapi::ResourceQuotaPtr> quotas_;
+  mutable std::optional<std::map<const kubeapi::PodDisruptionBudget*, std::int32_t>> tied_pods_;
 };
 
 // The inner map separates the shards of a StatefulGroup, which cannot stand in for each other.
@@ -318,6 +335,11 @@ void addName(const MoveRules& rules, WorkloadForecast& workload) {
   const kubeapi::OwnerReference& top = ref.parent.kind.empty() ? ref.controller : ref.parent;
   workload.kind = top.kind;
   workload.name = top.name;
+  if (const Symbol* config = workload.pod->meta.labels.find("deploymentconfig");
+      config != nullptr && top.kind.view() == "ReplicationController") {
+    workload.kind = "DeploymentConfig";
+    workload.name = *config;
+  }
 }
 
 }  // namespace

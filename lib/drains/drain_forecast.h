@@ -18,11 +18,13 @@ enum class DrainOutcome : std::uint8_t { kUp, kUnknown, kOutage, kBlocks };
 // Explains the outcome with Stowage. The worst cause comes first.
 enum class DrainCause : std::uint8_t {
   kNoController,
+  kSeveralBudgets,
   kStrictBudget,
   kBudgetOfPrimary,  // The budget selects only some pods, and an operator may change which.
   kUnreadyPods,
   kTiedToNode,
   kNoDeployment,
+  kOtherController,
   kNoSurge,
   kVolume,
   kQuota,

@@ -24,11 +24,11 @@ std::string describeOutages(const DrainForecast& forecast) {
   const DrainCounts without = countOutcomes(forecast, &WorkloadForecast::without_stowage);
   const DrainCounts with = countOutcomes(forecast, &WorkloadForecast::with_stowage);
   const std::string all = base::counted(forecast.size(), "workload");
-  if (without.outages == 0) return "takes down none of " + all;
+  if (without.outages == 0) return "takes down no workload";
   std::size_t most = with.outages;
   for (const WorkloadForecast& each : forecast) {
     if (each.without_stowage == DrainOutcome::kOutage &&
-        each.with_stowage == DrainOutcome::kUnknown)
+        (each.with_stowage == DrainOutcome::kUnknown || each.starts_slowly))
       ++most;
   }
   const std::string text = fmt::format("takes down {} of {}", without.outages, all);

@@ -39,12 +39,12 @@ def deployment(name, homes, cores=0.2, gib=0.25, strategy=None, **spec):
     return [top, owner, *(objects.pod(owner, f"{name}-1a-{i}", home) for i, home in enumerate(homes))]
 
 
-def budget(app, pods, wanted):
+def budget(app, pods, wanted, name=None):
     counts = {"expectedPods": pods, "currentHealthy": pods, "desiredHealthy": wanted}
     return {
         "apiVersion": "policy/v1",
         "kind": "PodDisruptionBudget",
-        "metadata": {"name": app, "namespace": "shop"},
+        "metadata": {"name": name or app, "namespace": "shop"},
         "spec": {"minAvailable": wanted, "selector": {"matchLabels": {"app": app}}},
         "status": {**counts, "disruptionsAllowed": pods - wanted},
     }

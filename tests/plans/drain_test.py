@@ -62,11 +62,27 @@ class Drain(PluginTest):
             ("blocks up Released", [*deployment("app", single), budget("app", 1, 1)]),
             ("blocks blocks StrictBudget", [*workload("app", single, **stateful), budget("app", 1, 1)]),
             ("blocks blocks TiedToNode", [*on_local_volumes("app", SIX[:3]), budget("app", 3, 2)]),
+            (
+                "blocks blocks SeveralBudgets",
+                [*deployment("app", pair), budget("app", 2, 1), budget("app", 2, 1, "too")],
+            ),
+            ("outage outage OtherController", workload("app", single)),
             ("blocks blocks NoController", [bare]),
         ):
             with self.subTest(expected):
                 row = self.rows(items, code=int(expected.startswith("blocks")))["app"]
                 self.assertEqual(f"{row['withoutStowage']} {row['withStowage']} {row.get('cause')}", expected)
+
+    def test_workloads_that_are_tied_to_nodes_use_up_a_budget_that_they_share(self):
+        shared = budget("osd", 3, 2)
+        shared["spec"]["selector"] = {}
+        items = [item for home in SIX[:3] for item in deployment(home, [home], nodeSelector={objects.HOST: home})]
+        rows = self.rows([*items, shared], code=1).values()
+        self.assertEqual({(row["withStowage"], row["dependsOnTiming"]) for row in rows}, {("blocks", True)})
+
+    def test_the_removal_of_a_node_names_the_data_of_a_daemon_set(self):
+        self.save(nodes() + workload("store", SIX, kind="DaemonSet", volumes=[{**HOST_PATH[0], "name": "data"}]))
+        self.assertRegex(self.text("--remove-node", "w0"), "DaemonSet shop/store .* hostPath data")
 
     def test_only_replicas_on_several_nodes_depend_on_timing(self):
         rows = self.rows(deployment("apart", SIX[:2]) + deployment("together", ["w0", "w0"]))
@@ -86,6 +102,7 @@ class Drain(PluginTest):
         self.assertEqual({name for name, row in rows.items() if "lostData" in row}, {"wiki"})
         doubts = {name: row.get("doubts") for name, row in rows.items()}
         self.assertEqual(doubts, {"slow": ["SlowStart"], "probed": None, "wiki": ["NoProbe"]})
+        self.assertIn("3 of 3 workloads, or 0 to 1 with Stowage", self.text("--drain"))
 
     def test_a_hundred_workloads_fit_on_40_lines_and_the_details_have_all(self):
         items = []

@@ -56,16 +56,16 @@ def has_node(pod, nodes, placement):
 
 def risks(items, outcome):
     """Yields pairs of the risk in JSON and the name that the action must mention."""
-    ready = {}
-    for pod in outcome.before:
-        ready[pod.workload] = ready.get(pod.workload, 0) + 1
+    homes = {}
+    for pod, node in outcome.before.items():
+        homes.setdefault(pod.workload, set()).add(node)
     for pod, node in outcome.before.items():
         name = f"{pod.space}/{pod.owner}"
         if node.name not in outcome.drained:
             continue
         if pod.owner == STORE or any("hostPath" in volume for volume in pod.volumes):
             yield "hostPathData", name
-        if pod.kind != "DaemonSet" and (pod.kind == "Job" or ready[pod.workload] == 1):
+        if pod.kind != "DaemonSet" and (pod.kind == "Job" or (len(homes[pod.workload]) == 1)):
             is_accepted = "true" in (pod.marks.get(objects.MOVABLE), pod.marks.get(objects.SAFE_TO_EVICT))
             yield "none" if is_accepted else "interruption", name
     if any(objects.NODE_POOL in node.labels for node in outcome.nodes):

@@ -67,6 +67,11 @@ class FuturePods(Risks):
                 self.assertEqual("big" not in removed(plan), is_kept)
                 self.assertEqual("shop/payroll" in str(plan), is_kept)
 
+    def test_moved_pods_leave_room_for_a_finished_job(self):
+        self.save(nodes() + workload("web", SIX, 1) + clouds.finished_job("payroll", "w0", 2.5, 1))
+        actions = self.ask("simulate", "--allow", "headroom")["actions"]
+        self.assertEqual({each["risk"] for each in actions if each["kind"] != "resize"}, {"none"})
+
     def test_an_unused_claim_keeps_the_last_node_of_its_zone(self):
         items = nodes(labels={objects.ZONE: "a"}) + nodes(["far"], labels={objects.ZONE: "b"}) + workload("web", SIX)
         self.save(items)
@@ -89,7 +94,10 @@ class FuturePods(Risks):
 
 class SameRules(Risks):
     def test_a_daemon_set_with_data_is_a_risk_for_both_kinds(self):
-        for store in daemon("garage", SIX, "data"), daemon("portworx", SIX, "optpwx", space="kube-system"):
+        database = json.loads(
+            json.dumps(daemon("orders", SIX, "files")).replace("example.test/orders:1", "postgres:16")
+        )
+        for store in daemon("files", SIX, "data"), daemon("portworx", SIX, "optpwx", space="kube-system"), database:
             kinds = self.risks_by_kind(nodes(labels=M5) + workload("web", SIX) + store)
             self.assertEqual(
                 kinds - {("rebalance", "hostPathData")}, {("drain", "hostPathData"), ("resize", "hostPathData")}
@@ -125,6 +133,20 @@ class SameRules(Risks):
             apps = [item for i, home in enumerate(SIX * 3) for item in deployment(f"app{i}", [home], 0.1, 5, strategy)]
             first = self.actions(nodes(labels=M5) + apps)[0]
             self.assertEqual((first["kind"], first["risk"], first["needsStowage"]), ("resize", *best))
+
+    def test_replicas_on_one_node_and_a_full_quota_are_no_protection(self):
+        full = nodes(labels=M5) + workload("web", SIX * 3, 0.1, 5)
+        quota = {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": "all", "namespace": "shop"}}
+        quota |= {"spec": {"hard": {"pods": "19"}}, "status": {"used": {"pods": "19"}}}
+        for items in workload("app", ["w0", "w0"], 0.1, 0.1), [*deployment("app", ["w0"]), quota]:
+            self.assertEqual(self.risks_by_kind(full + items), {("resize", "interruption")})
+
+    def test_the_socket_of_an_agent_is_no_data(self):
+        volumes = [{"name": "dsdsocket", "hostPath": {"path": "/var/run/datadog"}}]
+        self.assertEqual(
+            self.risks_by_kind(nodes(labels=M5) + workload("web", SIX * 3, 0.1, 5, volumes=volumes)),
+            {("resize", "none")},
+        )
 
     def test_catalog_pods_of_openshift_are_recreated(self):
         _, pod = workload("catalog", ["w0"], 0.01, 0.01, kind="CatalogSource")

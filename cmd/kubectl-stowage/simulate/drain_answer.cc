@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <ranges>
+#include <utility>
 
 #include "drains/forecast_text.h"
 #include "shell/command.h"
@@ -20,7 +21,7 @@ using drains::DrainForecast;
 using drains::DrainOutcome;
 using drains::WorkloadForecast;
 
-constexpr std::size_t kDrainReportLines = 40;
+constexpr std::size_t kDrainReportLines = 38;
 constexpr std::size_t kMaxNamesOfCause = 12;
 
 struct CauseWords {
@@ -32,14 +33,17 @@ struct CauseWords {
 // either can corrupt data.
 constexpr auto kCauseWords = std::to_array<CauseWords>({
     {"NoController", "No controller", "Delete these pods first, or run them in a Deployment."},
+    {"SeveralBudgets", "More than one budget", "Keep one for each pod."},
     {"StrictBudget", "The budget allows no eviction",
-     "Give each pod one budget, and let it allow an eviction."},
+     "Use the operator's maintenance mode, or relax it and accept the restart."},
     {"BudgetOfPrimary", "A budget protects the primary",
      "Switch over first, unless an operator does that."},
     {"UnreadyPods", "The budget waits for unready pods", "Repair these pods first."},
-    {"TiedToNode", "Tied to one node", "Move the data or change the selector first."},
+    {"TiedToNode", "Tied to one node", "Upgrade that node in place, or move the workload first."},
     {"NoDeployment", "Single replica of a StatefulSet or operator",
      "Use its own replication, or plan for downtime."},
+    {"OtherController", "Single replica of a Rollout or similar",
+     "Add a replica and a budget if the program allows it."},
     {"NoSurge", "Recreate, or maxSurge 0", "A second pod is not wanted, so plan for downtime."},
     {"Volume", "The volume serves only one node", "Plan for downtime."},
     {"Quota", "A ResourceQuota is used up", "Raise it by one pod."},
@@ -95,7 +99,7 @@ Section doubtSection(const DrainForecast& forecast, std::size_t max_names) {
   };
   add("Local data is lost",
       rowsWhere(forecast, [](const auto& each) { return !each.lost_data.empty(); }),
-      "If you need it, move it to a network volume.");
+      "If you need it, back it up or move it first.");
   add("Protection is doubtful without a probe",
       rowsWhere(forecast, [](const auto& each) { return each.lacks_probe; }),
       "Add a readinessProbe.");
@@ -115,9 +119,14 @@ std::string blocksText(const DrainForecast& forecast) {
 
 std::string drainHeadline(const DrainForecast& forecast) {
   const std::size_t unknown = countOutcomes(forecast, &WorkloadForecast::with_stowage).unknown;
-  return fmt::format("A drain of each node in turn {}.{}{}", drains::describeOutages(forecast),
-                     blocksText(forecast),
-                     unknown > 0 ? fmt::format(" For {}, the input lacks objects.", unknown) : "");
+  const auto down =
+      std::ranges::count(forecast, DrainCause::kAlreadyDown, &WorkloadForecast::cause);
+  return fmt::format(
+      "A drain of each node in turn {}{}.{}{}", drains::describeOutages(forecast),
+      down > 0 ? fmt::format(", including {} that {} down already", down, down == 1 ? "is" : "are")
+               : "",
+      blocksText(forecast),
+      unknown > 0 ? fmt::format(" For {}, the input lacks objects.", unknown) : "");
 }
 
 std::string remarksOn(const WorkloadForecast& row) {
@@ -204,9 +213,13 @@ Outline outlineOf(const DrainReport& report, const Answer& answer) {
   outline.basis = {
       "It assumes a new node first, and no pause between drains. \"With Stowage\" means the "
       "eviction webhook for all namespaces."};
+  shell::Command check = shell::kubectl("stowage check");
+  for (const auto& [name, value] : answer.invocation.flags) {
+    if (name == "--from") check.flag(name, value);
+  }
   if (report.protects_less)
     outline.sections.push_back({.heading = "Next, see how to turn the webhook on",
-                                .commands = {shell::kubectl("stowage check").text()},
+                                .commands = {check.text()},
                                 .has_title = true});
   return outline;
 }
@@ -217,11 +230,14 @@ Outline shortDrainOutlineOf(const Answer& answer, const snapshot::Snapshot& snap
                                inputSentence(snapshot, true), outline.basis.back())};
   std::vector<Section> next = outline.sections;
   std::erase_if(next, [](const Section& each) { return each.commands.empty(); });
+  // Long notes about the input must not push the names out.
+  std::vector<std::string> notes = std::exchange(outline.notes, {});
   for (std::size_t names = kMaxNamesOfCause; names > 0; --names) {
     outline.sections = causeSections(answer.forecast, names);
     outline.sections.insert(outline.sections.end(), next.begin(), next.end());
     if (screenLinesOf(outline) <= kDrainReportLines) break;
   }
+  outline.notes = std::move(notes);
   return outline;
 }
 

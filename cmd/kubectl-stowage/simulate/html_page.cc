@@ -45,7 +45,8 @@ th,td{text-align:left;padding:.3rem .8rem .3rem 0;border-bottom:1px solid var(--
 vertical-align:top}td.n,th.n{text-align:right;white-space:nowrap}
 figure{margin:1rem 0}figcaption,.key,.pool{color:var(--soft);font-size:.9rem}
 svg{width:100%;max-width:44rem;height:auto;display:block}svg text{fill:var(--soft);font-size:13px}
-@media(max-width:36rem){svg text{font-size:23px}h1{font-size:1.25rem}}
+@media(max-width:36rem){svg text{font-size:23px}h1{font-size:1.25rem}table{font-size:13px}
+th,td{padding-right:.4rem}}
 .key i{display:inline-block;width:.8em;height:.8em;margin:0 .3em 0 .9em;vertical-align:-.05em}
 .axis{stroke:var(--faint)}.line{fill:none;stroke-width:2.5}
 .notes{background:var(--note);padding:.6rem .8rem .6rem 1.8rem;border-radius:4px}

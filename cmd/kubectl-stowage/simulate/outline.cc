@@ -91,11 +91,12 @@ Section obstacleSection(const std::string& heading, const std::vector<planning::
 
 Section outageSection(drains::DrainForecast forecast) {
   std::erase_if(forecast, [](const drains::WorkloadForecast& each) {
+    if (conventions::belongsToNode(*each.pod)) return each.lost_data.empty();
     return each.cause == drains::DrainCause::kNone ||
            each.cause == drains::DrainCause::kAlreadyDown;
   });
   Section section = workloadTable(forecast);
-  section.heading = "Workloads that have an outage or block the drain";
+  section.heading = "Workloads that have an outage, block the drain or lose data";
   section.has_title = true;
   section.shows_all_rows = false;
   return section;

@@ -83,6 +83,7 @@ void addEffectsOfMoves(const rebalancing::Plan& plan, const planning::SavingScop
   }
   effects.after = loads.all();
   effects.change = planning::changeOf(plan.steps, snapshot.objects);
+  effects.change.evicts_one_by_one = true;
   effects.change.overloads =
       !planning::targetsShortOfCpu(snapshot, planning::targetsByUid(plan.steps)).empty();
 }

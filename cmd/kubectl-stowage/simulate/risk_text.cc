@@ -91,7 +91,9 @@ std::vector<Concession> concessionsOf(const planning::Action& action) {
   }
   if (action.kind == planning::Action::Kind::kResize && action.plan.change.overloads)
     concessions.push_back({"first raise memory requests that are too low"});
-  add_hazards(Risk::kEmptyDirData, Risk::kHostPathData);
+  // Lost data cannot be undone, so it must be named even if nothing else is.
+  for (const Risk risk : {Risk::kOverload, Risk::kEmptyDirData, Risk::kHostPathData})
+    add_hazards(risk, risk);
   return concessions;
 }
 

@@ -81,7 +81,8 @@ std::string howToSave(const planning::Action& action, const Answer& answer, bool
 }
 
 std::string hintOf(const planning::Action& action, const Answer& answer) {
-  if (action.kind == ActionKind::kResize) return " (--right-size)";
+  if (action.kind == ActionKind::kResize)
+    return action.plan.changes.empty() ? " (--right-size)" : " (--right-size --allow start-first)";
   // The next command shows the flags of the first action, so a long list is not repeated.
   const bool has_command = std::holds_alternative<planning::Comparison>(answer.found) &&
                            action.plan.changes.size() > 1 &&
@@ -129,8 +130,9 @@ std::string actionSummary(const planning::Action& action, const Answer& answer) 
 }
 
 std::string actionSentences(const planning::Action& action, const Answer& answer) {
-  const bool loses_data = action.risk() == planning::Risk::kEmptyDirData ||
-                          action.risk() == planning::Risk::kHostPathData;
+  const bool loses_data = action.risk() >= planning::Risk::kEmptyDirData &&
+                          (action.risks.has(planning::Hazard::kEmptyDirData) ||
+                           action.risks.has(planning::Hazard::kHostPathData));
   std::vector<Concession> concessions = concessionsOf(action);
   bool is_brief = false;
   std::string more;
@@ -138,7 +140,7 @@ std::string actionSentences(const planning::Action& action, const Answer& answer
   const auto text = [&] {
     return fmt::format(
         "{} {}{}{}{}{}.{} {}", loses_data ? "Only if the data is expendable: save" : "Save",
-        Bill(answer).moneyAndShare(action.saved), howToSave(action, answer, is_brief),
+        Bill(answer).moneyAndShare(action.saved, is_brief), howToSave(action, answer, is_brief),
         ifYou(concessions), more, hint, overloadWarning(action), installationSentence(action));
   };
   const auto is_long = [&] {
@@ -150,7 +152,7 @@ std::string actionSentences(const planning::Action& action, const Answer& answer
   if (is_long()) hint.clear();
   while (is_long() && concessions.size() > 1) {
     concessions.erase(concessions.begin());
-    more = " and more";
+    more = ", with further risks";
   }
   // Only the first sentence is essential.
   return is_long() ? text().substr(0, text().rfind(" This ")) : text();

@@ -229,15 +229,20 @@ class Planner {
         profile_(scope.profile(placed_by)),
         layout_(scope, profile_),
         search_(layout_, scope, profile_, progress) {
-    // Other pods may fill a node that was kept, so a few searches can be needed.
-    constexpr int kMaxSearches = 3;
+    constexpr int kMaxRounds = 16;
     const FuturePods future(scope.snapshot());
     std::unordered_set<Symbol> kept = scope.keptNodes();
-    int searches = 0;
-    do {
-      candidate_ = search_.run(removableNodes(layout_, kept));
+    candidate_ = search_.run(removableNodes(layout_, kept));
+    check();
+    for (int round = 0; round < kMaxRounds; ++round) {
+      const std::set<NodeId> needed = keepNodesFor(future, kept);
+      if (needed.empty()) break;
+      // A second search may remove other nodes instead. Further ones would only fill the kept
+      // nodes.
+      candidate_ = round == 0 ? search_.run(removableNodes(layout_, kept))
+                              : search_.without(candidate_, needed);
       check();
-    } while (++searches < kMaxSearches && keepNodesFor(future, kept));
+    }
   }
 
   [[nodiscard]] bool drainsAreSafe() const {
@@ -283,10 +288,10 @@ class Planner {
   }
 
  private:
-  // Keeps the cheapest node for each pod that the plan would leave without one. Returns whether it
-  // has added any.
-  bool keepNodesFor(const FuturePods& future, std::unordered_set<Symbol>& kept) {
-    const std::size_t before = kept.size();
+  // Keeps the cheapest node for each pod that the plan would leave without one. Returns the nodes
+  // that it has added.
+  std::set<NodeId> keepNodesFor(const FuturePods& future, std::unordered_set<Symbol>& kept) {
+    std::set<NodeId> added;
     const auto rank = [&](const Symbol& name) {
       return std::pair(!kept.contains(name), layout_.nodes()[layout_.state().findNode(name)].cost);
     };
@@ -295,12 +300,13 @@ class Planner {
       const auto& choices = each.nodes.empty() ? plan_.saving.change.removed : each.nodes;
       const Symbol node = std::ranges::min(choices, {}, rank);
       if (!kept.insert(node).second) continue;
+      added.insert(layout_.state().findNode(node));
       reasons_to_stay_.push_back(
           {Cause::kFuturePod, node, each.pod,
            fmt::format("the next pod of {} needs this node; if none will come, delete it",
                        each.name)});
     }
-    return kept.size() > before;
+    return added;
   }
 
   // Otherwise the search has already placed the pods as their scheduler would.

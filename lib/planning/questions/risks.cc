@@ -66,7 +66,8 @@ bool hasUnknownDemand(const std::vector<kubeapi::PodPtr>& pods, std::string_view
          static_cast<double>(unknown) >= kManyUnknownPods * static_cast<double>(pods.size());
 }
 
-RiskJudge::RiskJudge(const SavingScope& scope) : scope_(scope), future_(scope.snapshot()) {
+RiskJudge::RiskJudge(const SavingScope& scope)
+    : scope_(scope), future_(scope.snapshot()), quotas_(scope.snapshot()) {
   for (const kubeapi::PodPtr& pod : scope.objects().all<kubeapi::Pod>()) {
     if (snapshot::isActive(*pod)) by_node_[pod->spec.node_name].push_back(pod);
   }
@@ -83,6 +84,7 @@ Risks RiskJudge::risksOf(const NodeChange& change, bool starts_first) const {
   if (change.gives_up_failover) risks.worst = Risk::kFailover;
   if (change.overloads) risks.worst = Risk::kOverload;
   for (const Symbol& node : change.removed) {
+    if (!change.evicts_one_by_one) judgeReplicasOn(node, starts_first, risks);
     for (const kubeapi::PodPtr& pod : podsOn(node)) {
       if (change.creates_pool && selectsPoolByName(*pod))
         addHazard(Hazard::kPoolSelector, snapshot::workloadNameOf(*pod), false, risks);
@@ -107,14 +109,12 @@ void RiskJudge::judgeEviction(const kubeapi::Pod& pod, bool starts_first, Risks&
     return;
   }
   const DisruptionRules& rules = scope_.rules();
-  const auto can_start_first = [&] {
-    return starts_first && snapshot::countsAsReady(pod) && !rules.releases().whyNot(pod);
-  };
   if (conventions::optOutOf(pod, scope_.snapshot().taken)) add(Hazard::kOptOut, false);
   if (scheduling::isGangMember(pod)) add(Hazard::kProgress, false);
   if (!rules.evictions().dryRun(pod).refusal.empty()) {
-    const bool is_released = can_start_first() && rules.releases().blocksPermanently(
-                                                      *rules.evictions().budgetsOf(pod).front());
+    const bool is_released =
+        starts_first && canStartFirst(pod) &&
+        rules.releases().blocksPermanently(*rules.evictions().budgetsOf(pod).front());
     add(is_released ? Hazard::kStartsFirst : Hazard::kBudget, false);
     if (is_released) return;
   }
@@ -124,10 +124,33 @@ void RiskJudge::judgeEviction(const kubeapi::Pod& pod, bool starts_first, Risks&
     if (each.loss == Loss::kCriticalPod) add(Hazard::kCriticalPod, is_accepted);
     if (each.loss == Loss::kProgress) add(Hazard::kProgress, is_accepted);
     if (each.loss == Loss::kOperatorPod) add(Hazard::kOperatorPod, is_accepted);
-    if (each.loss != Loss::kOutage) continue;
-    const bool allows_outage = is_movable || rules.allowsOutageOf(pod);
-    add(!allows_outage && can_start_first() ? Hazard::kStartsFirst : Hazard::kOutage,
-        allows_outage);
+    if (each.loss == Loss::kOutage) judgeOutage(pod, starts_first, risks);
+  }
+}
+
+bool RiskJudge::canStartFirst(const kubeapi::Pod& pod) const {
+  return snapshot::countsAsReady(pod) && !scope_.rules().releases().whyNot(pod) &&
+         quotas_.whyNoSecondPod(pod).empty();
+}
+
+void RiskJudge::judgeOutage(const kubeapi::Pod& pod, bool starts_first, Risks& risks) const {
+  const bool is_accepted = conventions::isMarkedMovable(pod) || scope_.rules().allowsOutageOf(pod);
+  addHazard(
+      !is_accepted && starts_first && canStartFirst(pod) ? Hazard::kStartsFirst : Hazard::kOutage,
+      snapshot::workloadNameOf(pod), is_accepted, risks);
+}
+
+// Without a budget, a drain takes down a workload that has all its replicas on this node.
+void RiskJudge::judgeReplicasOn(const Symbol& node, bool starts_first, Risks& risks) const {
+  std::map<std::string, std::size_t> seen;
+  for (const kubeapi::PodPtr& pod : podsOn(node)) {
+    if (snapshot::mobilityOf(*pod) != snapshot::Mobility::kMoves ||
+        !snapshot::countsAsReady(*pod) || snapshot::isControlledBy(*pod, "Job"))
+      continue;
+    const std::size_t count = ++seen[snapshot::replicasKeyOf(*pod)];
+    if (count > 1 && count == scope_.rules().readyReplicasOf(*pod) &&
+        scope_.rules().evictions().budgetsOf(*pod).empty())
+      judgeOutage(*pod, starts_first, risks);
   }
 }
 

@@ -14,6 +14,7 @@
 
 #include "planning/cost/saving.h"
 #include "planning/rules/future_pods.h"
+#include "planning/rules/quotas.h"
 
 namespace stowage::planning {
 
@@ -70,12 +71,16 @@ class RiskJudge {
 
  private:
   void judgeEviction(const kubeapi::Pod& pod, bool starts_first, Risks& risks) const;
+  void judgeOutage(const kubeapi::Pod& pod, bool starts_first, Risks& risks) const;
+  void judgeReplicasOn(const Symbol& node, bool starts_first, Risks& risks) const;
+  [[nodiscard]] bool canStartFirst(const kubeapi::Pod& pod) const;
   void judgeData(const kubeapi::Pod& pod, Risks& risks) const;
   void judgeDemand(const NodeChange& change, Risks& risks) const;
   [[nodiscard]] std::span<const kubeapi::PodPtr> podsOn(const Symbol& node) const;
 
   const SavingScope& scope_;
   const FuturePods future_;
+  const Quotas quotas_;
   std::unordered_map<Symbol, std::vector<kubeapi::PodPtr>> by_node_;
 };
 

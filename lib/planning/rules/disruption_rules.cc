@@ -266,11 +266,15 @@ std::vector<LossOfPod> DisruptionRules::lossesOf(const kubeapi::Pod& pod) const 
     losses.push_back({Loss::kCriticalPod, "its priority class is critical, and it has no budget"});
   if (!scheduling::keepsReplicas(owner))
     losses.push_back({is_job ? Loss::kProgress : Loss::kOperatorPod, of_owner("it belongs to")});
-  const auto ready = ready_pods_.find(snapshot::replicasKeyOf(pod));
-  if (!is_job && (ready == ready_pods_.end() || ready->second < 2))
+  if (!is_job && readyReplicasOf(pod) < 2)
     losses.push_back({Loss::kOutage, of_owner("it is the only ready pod of")});
   for (LossOfPod& data : dataLossesOf(pod, snapshot_.objects)) losses.push_back(std::move(data));
   return losses;
+}
+
+std::size_t DisruptionRules::readyReplicasOf(const kubeapi::Pod& pod) const {
+  const auto ready = ready_pods_.find(snapshot::replicasKeyOf(pod));
+  return ready == ready_pods_.end() ? 0 : ready->second;
 }
 
 // If other replicas cannot start, the replacement may not start either, and the outage would last.

@@ -131,6 +131,8 @@ class DisruptionRules {
   // Lists everything that a pod gives up when its node goes, accepted or not. The pod must have a
   // controller, or belong to its node.
   [[nodiscard]] std::vector<LossOfPod> lossesOf(const kubeapi::Pod& pod) const;
+  // Counts the ready pods that can stand in for this one, including itself.
+  [[nodiscard]] std::size_t readyReplicasOf(const kubeapi::Pod& pod) const;
   // Whether the pod is a single replica in a namespace that allows brief outages.
   [[nodiscard]] bool allowsOutageOf(const kubeapi::Pod& pod) const;
   // Lists for each node its own reason to stay or, if it has none, those of its pods.

@@ -19,6 +19,7 @@ struct NodeChange {
   std::vector<base::Symbol> removed = {};  // These nodes are drained first.
   std::vector<Target> targets = {};
   bool creates_pool = false;
+  bool evicts_one_by_one = false;  // A drain instead evicts all pods of a node at once.
   // The search for the action has found these two.
   bool overloads = false;
   bool gives_up_failover = false;

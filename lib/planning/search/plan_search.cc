@@ -316,8 +316,13 @@ CandidatePlan PlanSearch::without(const CandidatePlan& plan, const std::set<Node
   std::erase_if(going, [&](NodeId node) { return kept.contains(node); });
   constraints_.setFillsJobNodes(plan.fills_job_nodes);
   effort_limit_ = layout_.effort() + kEffort / 8;
+  std::vector<NodeId> empty = nodesOf(without_moves_.drains);
+  if (std::erase_if(empty, [&](NodeId node) { return kept.contains(node); }) > 0)
+    without_moves_ = makeFeasible(empty, TargetChoice::kPreferredOnly, {});
   best_ = without_moves_;
-  keepIfBest(makeFeasible(std::move(going), TargetChoice::kScheduler, plan));
+  keepIfBest(makeFeasible(std::move(going),
+                          reserves_targets_ ? TargetChoice::kTightest : TargetChoice::kScheduler,
+                          plan));
   return best_;
 }
 

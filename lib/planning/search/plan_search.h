@@ -56,7 +56,7 @@ class PlanSearch {
 
   // Returns the best plan that removes only nodes of `removable`.
   CandidatePlan run(std::vector<NodeId> removable);
-  // Takes nodes out of a plan for manual drains, and places the remaining pods again.
+  // Takes nodes out of a plan, and places the remaining pods again.
   CandidatePlan without(const CandidatePlan& plan, const std::set<NodeId>& kept);
   // Gives a reason for each removable node of the last run that the plan keeps.
   std::vector<Blocker> whyNodesStay(const CandidatePlan& plan);

@@ -27,9 +27,13 @@ COPIES = 3
 class Side:
     def __init__(self, cluster, name):
         self.cluster, self.api, self.name = cluster, cluster.api, name
-        self.watches, self.pod_count = {}, 0
+        self.watches, self.budgets, self.pod_count = {}, [], 0
         for node in SHARED_NODES + OWN_NODES:
             self.add_node(node)
+
+    def close(self):
+        for watch in self.watches.values():
+            watch.close()
 
     def add_node(self, name):
         node = objects.node(f"{self.name}-{name}", 32)
@@ -69,7 +73,7 @@ class Side:
         self.pod_count += replicas
         for number, limit in enumerate(budget or ()):
             selected = {"spec": {"selector": {"matchLabels": {"app": app}}, **limit}}
-            self.cluster.create([objects.budget(f"{app}-{number}", 0) | selected], space)
+            self.budgets.append(objects.budget(f"{app}-{number}", 0) | selected)
 
     def claim(self, name, mode="ReadWriteOnce", node=None):
         common = {"accessModes": [mode], "storageClassName": ""}
@@ -131,6 +135,8 @@ class Side:
         bare = {"kind": "Pod", "apiVersion": "v1", "metadata": {"name": "bare", "labels": {"app": "bare"}}}
         self.cluster.create([bare | {"spec": self.pod_spec("bare")}], self.name)
         wait_for("all pods are ready", lambda: sum(pod.ready for _, pod in self.pods()) == self.pod_count + 1, 180)
+        # When a pod changes, Kubernetes updates only one of its budgets.
+        self.cluster.create(self.budgets, self.name)
         self.cluster.await_budgets(self.name)
         path = f"/api/v1/namespaces/{space}/resourcequotas/one"
         wait_for("the quota is used", lambda: self.api.must("GET", path)["status"].get("used") == {"pods": "1"})
@@ -167,6 +173,7 @@ class DrainReport(unittest.TestCase):
     def test_the_same_workloads_have_an_outage_or_block_the_drain(self):
         sides = {"withoutStowage": Side(self.cluster, "plain"), "withStowage": Side(self.cluster, "held")}
         for side in sides.values():
+            self.addCleanup(side.close)
             side.fill()
         self.cluster.await_webhook("held")
         report = self.report()

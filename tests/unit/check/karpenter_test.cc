@@ -8,7 +8,11 @@ namespace {
 TEST_F(CheckTest, PatchesOnlyThePoolsInWhichABudgetAlwaysBlocksAPod) {
   input_.pools_without_grace = {"a", "b;c"};
   objects_.put(makeNode("n1").label("karpenter.sh/nodepool", "b;c").build());
-  objects_.put(makePod("web").node("n1").build());
+  auto web = makePod("web").node("n1");
+  kubeapi::Condition& ready = web.edit().status.conditions.emplace_back();
+  ready.type = "Ready";
+  ready.status = "True";
+  objects_.put(web.build());
   EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("terminationGracePeriod")));
   auto budget = std::make_shared<kubeapi::PodDisruptionBudget>();
   budget->meta.ns = "default";

@@ -17,7 +17,7 @@ TEST_F(PlacementRisks, ANodeBoundPodWithoutRoomToGrowIsNamed) {
   objects_.put(
       makePod("db-0").owner("StatefulSet", "db").cpu("2").requireNodeName("n1").node("n1").build());
   objects_.put(makePod("web").cpu("1500m").node("n1").build());
-  EXPECT_THAT(text(), HasSubstr("nothing is wrong"));
+  EXPECT_THAT(text(), HasSubstr("there is no other problem"));
   objects_.put(makePod("web").cpu("1501m").node("n1").build());
   EXPECT_THAT(text(), HasSubstr("StatefulSet default/db on n1"));
 }

@@ -41,9 +41,10 @@ TEST_F(CheckTest, NamesTheSingleReplicasThatAWorkingWebhookCannotHold) {
   add_pod("dns-1", "ReplicaSet", "dns-h");
   add_pod("db-0", "StatefulSet", "db");
   add_pod("cache-0", "StatefulSet", "cache");
-  add_pod("cache-1", "StatefulSet", "cache");
+  add_pod("cache-1", "StatefulSet", "cache");  // It shares its node with cache-0.
   EXPECT_THAT(textsOf(run()), ::testing::Contains(::testing::EndsWith(
-                                  "hold them: shop/db-0 (NoDeployment), shop/dns-1 (NoSurge)")));
+                                  "hold them: shop/cache-0 (NoDeployment), shop/db-0 "
+                                  "(NoDeployment), shop/dns-1 (NoSurge)")));
 
   input_.webhook_probe->result = WebhookProbe::Result::kFails;
   EXPECT_THAT(textsOf(run()), ::testing::Not(has_note));

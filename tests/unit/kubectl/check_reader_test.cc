@@ -95,7 +95,7 @@ TEST(CheckReaderTest, ReviewsThePermissionsThatTheConfigurationNeeds) {
   EXPECT_THAT(report("rebalancing: {mode: DryRun}"), ::testing::Not(HasSubstr(wrong)));
   EXPECT_THAT(report("rebalancing: {mode: Enabled}"), HasSubstr(wrong + "create pods/eviction"));
   EXPECT_THAT(report("hotNodes: {enabled: true}"), HasSubstr(wrong + "list nodes.metrics.k8s.io"));
-  EXPECT_THAT(report("hotNodes: ["), HasSubstr("rebalancing and hotNodes could not be checked"));
+  EXPECT_THAT(report("hotNodes: ["), HasSubstr("may refuse its configuration"));
 }
 
 // The report on a scheduler with this configuration, whose reviews that contain `refused` fail.

@@ -31,7 +31,11 @@ class Savings : public ::testing::Test {
                               .build());
   }
   static testing::PodBuilder replica(const std::string& owner, const std::string& node) {
-    return testing::makePod(owner + "-" + node).cpu("100m").owner("ReplicaSet", owner).node(node);
+    return testing::makePod(owner + "-" + node)
+        .cpu("100m")
+        .memory("1Mi")
+        .owner("ReplicaSet", owner)
+        .node(node);
   }
   void add(const testing::PodBuilder& pod) { snapshot_.objects.put(pod.build()); }
   base::Status setPrices(const std::string& rows) {
@@ -58,11 +62,12 @@ TEST_F(Savings, PlacementHasAFigureEvenIfNoPodMayMoveNow) {
     addNode(node);
     add(replica(std::string("single-") + node, node));
   }
-  EXPECT_THAT(compared(),
-              AllOf(::testing::StartsWith(
-                        "No saving was found without an outage or another risk.\n"
-                        "As pods are recreated, placement saves about $280 a month (67 %)"),
-                    HasSubstr("- 3 workloads with a single ready replica keep 3 nodes")));
+  EXPECT_THAT(
+      compared(),
+      AllOf(::testing::StartsWith("You can save about $140 a month (33 %) by removing 1 of 3 "
+                                  "worker nodes, if 1 workload is down while it restarts.\n"),
+            HasSubstr("As pods are recreated, placement saves about $280 a month (67 %)"),
+            HasSubstr("- 3 workloads with a single ready replica keep 3 nodes")));
 }
 
 TEST_F(Savings, NodesWithPodsOfKubeSystemNeedADrainByHand) {

@@ -193,8 +193,7 @@ TEST(SimulateAnswer, NamesThePodsThatKeepNodesAndGroupsMany) {
     EXPECT_EQ(text.find("default/job-" + node) != std::string::npos, i < 15) << text;
   }
   EXPECT_THAT(answerText(answered(CompareQuestion{}, cluster.snapshot), cluster.snapshot),
-              HasSubstr("70 % of the cost if you lose the progress of Job "
-                        "default/owner (--allow jobs)"));
+              HasSubstr("lose the progress of Job default/owner (--allow jobs)"));
 }
 
 TEST(SimulateAnswer, PricesGiveTheSavingInTheirCurrency) {

@@ -193,7 +193,8 @@ TEST_F(RightSize, NamesWhatAReplacementLoses) {
   database.edit().spec.local_volumes.push_back({"files", true});
   add(database);
   add(testing::makePod("bare").memory("1Mi").node("a"));
-  EXPECT_THAT(advice().lost_data, ElementsAre(HasSubstr("hostPath files")));
+  EXPECT_THAT(advice().risks.lost_data.at(Hazard::kHostPathData),
+              ElementsAre(HasSubstr("hostPath files")));
   EXPECT_THAT(pool().warnings, Contains(HasSubstr("not recreated: Pod default/bare")));
 }
 
@@ -210,10 +211,11 @@ TEST_F(RightSize, TellsDataFromTemporaryFilesAndViewsOfTheNode) {
   add_with(pod("db", "a"), {"files", true});
   add_with(daemon("node-exporter"), {"root", true});
   add_with(daemon("minio"), {"export", true});
-  EXPECT_EQ(advice().lost_data.size(), 3U);
-  EXPECT_THAT(advice().empty_dir_workloads, ElementsAre("ReplicaSet default/queue"));
-  EXPECT_THAT(advice().host_path_workloads, ElementsAre("ReplicaSet default/db"));
-  EXPECT_THAT(pool().warnings, Contains(HasSubstr("in a hostPath: DaemonSet default/minio.")));
+  const Risks risks = advice().risks;
+  EXPECT_THAT(risks.workloads.at(Hazard::kTemporaryFiles), ElementsAre("ReplicaSet default/dns"));
+  EXPECT_THAT(risks.workloads.at(Hazard::kEmptyDirData), ElementsAre("ReplicaSet default/queue"));
+  EXPECT_THAT(risks.workloads.at(Hazard::kHostPathData),
+              ElementsAre("DaemonSet default/minio", "ReplicaSet default/db"));
 }
 
 TEST_F(RightSize, GivesListPricesOnlyWhereTheTypeTellsThePrice) {
