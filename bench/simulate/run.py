@@ -165,6 +165,7 @@ def run(folder: Path) -> None:
         "explain app-2-0",
         "simulate --remove-node node-2",
         f"simulate -f {job}",
+        "simulate --drain",
         "simulate --consolidate",
         "simulate --compare",
         "simulate --details",

@@ -103,6 +103,7 @@ class SameRules(Risks):
                 kinds - {("rebalance", "hostPathData")}, {("drain", "hostPathData"), ("resize", "hostPathData")}
             )
             self.assertRegex(self.text(), "^No saving was found.* hostPath data of DaemonSet")
+            self.assertEqual(len(self.plan("--allow", "hostpath-data")["losses"]), 4)
 
     def test_the_agents_of_clouds_take_no_saving_from_the_sample(self):
         homes = [
