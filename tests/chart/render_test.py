@@ -69,6 +69,7 @@ class Render(unittest.TestCase):
                             ("metrics.prometheusRule.alerts.StowageSLISlow.fro=1m", "fro"),
                             ("scheduler.config.rebalancing.mode=Off", "mode"), ("scheduler.config.startFrist.enabled=true", "startFrist"),
                             ("scheduler.nodePrices[0].prize=1", "prize"),
+                            ("scheduler.config.profiles[0].schedulerName=gke.io/optimize-utilization-scheduler", "schedulerName"),
                             ("scheduler.livenessProbe.periodSeconds=often", "periodSeconds"),
                             *((f"scheduler.config.rebalancing.maxUnavailable={wrong}", "maxUnavailable") for wrong in (0, 201, "10%")),
                             *((f"scheduler.config.startFirst.holdTimeout={wrong}", "holdTimeout") for wrong in (90, "2min"))]:
@@ -231,8 +232,6 @@ class Render(unittest.TestCase):
                 ("schedulerName default-scheduler belongs to kube-scheduler", "scheduler.schedulerName=default-scheduler"),
                 ("schedulerName default-scheduler belongs to kube-scheduler",
                  "scheduler.config.profiles[0].schedulerName=default-scheduler"),
-                ("schedulerName gke.io/optimize-utilization-scheduler belongs to kube-scheduler",
-                 "scheduler.config.profiles[0].schedulerName=gke.io/optimize-utilization-scheduler"),
                 ("scheduler.extraArgs: --leader-elect=false is not possible in a Deployment", "scheduler.extraArgs={--leader-elect=false}"),
                 ("operator.extraArgs: --leader-elect=false is not possible in a Deployment", "operator.extraArgs={--leader-elect=false}"),
                 ("scheduler.serviceAccount.name is needed when create is false", "scheduler.serviceAccount.create=false"),
