@@ -120,7 +120,7 @@ class Evictions(unittest.TestCase):
         # The scheduler's other port has a certificate that the API server does not trust.
         webhook.point_at(int(cluster.ports["scheduler"]))
         self.await_webhook_report("did not reach it")
-        self.assertRegex(str(self.own_plan()["notes"]), "webhook fails.*at once.*default/web")
+        self.assertRegex(str(self.own_plan()["notes"]), "webhook fails.*these pods down.*default/web")
         self.await_webhook_report("the scheduler reports", viewer)
         webhook.point_at(self.port)
         wait_for("the scheduler withdraws its report", lambda: not self.report("eviction-webhook", viewer))
