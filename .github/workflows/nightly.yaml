@@ -20,6 +20,7 @@ jobs:
           - it
           - restores
           - webhook
+          - life
           - e2e
           - image
           - asan
