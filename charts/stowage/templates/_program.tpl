@@ -19,7 +19,7 @@ metadata:
   labels: {{- include "stowage.labels" . | nindent 4 }}
   {{- $own := deepCopy (default dict $root.Values.commonAnnotations) }}
   {{- /* `kubectl stowage check` adds to this list. While routing is off, nothing else shows it. */}}
-  {{- with ($v.routing).excludedNamespaces }}
+  {{- with and (eq .program "scheduler") $root.Values.scheduler.routing.excludedNamespaces }}
   {{- $_ := set $own "stowage.dev/excluded-namespaces" (join "," .) }}
   {{- end }}
   {{- with $own }}
