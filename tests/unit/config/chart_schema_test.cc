@@ -87,7 +87,7 @@ void addRulesForArgs(const FieldDescription& entry, Schema& schema) {
 }
 
 Schema withFields(Schema schema, const FieldDescription& object) {
-  // Whoever reads such an object later describes it separately.
+  // An object without fields is parsed by another reader, which provides its own description.
   if (object.fields.empty()) return schema;
   if (object.fields.front().name == FieldDescription::kAnyKey) {
     schema["additionalProperties"] = schemaOf(object.fields.front());
