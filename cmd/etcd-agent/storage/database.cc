@@ -112,10 +112,9 @@ base::Status resetMembership(const Path& path, const Member& member, std::uint64
   // etcd 3.6 requires these two keys.
   meta->try_emplace("term", bigEndian(1));
   (*meta)["confState"] = fmt::format(R"({{"voters":[{}],"auto_leave":false}})", member.id);
-  // At its start, etcd raises the current revision to that of the last compaction.
-  if (revision != 0)
-    (*meta)["finishedCompactRev"] = (*meta)["scheduledCompactRev"] =
-        bigEndian(revision) + "_" + bigEndian(0);
+  // At its start, etcd raises the current revision to that of a scheduled compaction. It then runs
+  // the compaction, which frees the space of old revisions.
+  if (revision != 0) (*meta)["scheduledCompactRev"] = bigEndian(revision) + "_" + bigEndian(0);
   // The new cluster may have a higher quota. If not, etcd raises the alarm again.
   auto alarms = bolt->bucket("alarm");
   if (!alarms) return alarms.error();

@@ -117,6 +117,20 @@ TEST_F(EtcdRestoreIt, ACopyBecomesANewClusterAndSurvivesALostQuorum) {
       "123");
 }
 
+TEST_F(EtcdRestoreIt, ARestoreFreesTheSpaceOfOldRevisions) {
+  for (int i = 0; i < 100; ++i) ASSERT_TRUE(original_.put(0, "b", std::string(3000, 'x')));
+  copyVolume(0);
+  startCopy(0);
+  const auto bytes_in_use = [](EtcdShard& shard) {
+    return std::stoull(
+        shard.etcd(0, "/v3/maintenance/status", Json::object()).value("dbSizeInUse", "0"));
+  };
+  // etcd updates this number only when it writes.
+  EXPECT_TRUE(eventually(
+      [&] { return copy_.put(0, "a", "2") && 2 * bytes_in_use(copy_) < bytes_in_use(original_); }));
+  EXPECT_EQ(copy_.getLocal(0, "b"), std::string(3000, 'x'));
+}
+
 TEST_F(EtcdRestoreIt, ATransactionInTheLogKeepsItsOutcome) {
   ASSERT_EQ(backUp().exit_code, 0);
   ASSERT_TRUE(original_.put(0, "a", "2"));
