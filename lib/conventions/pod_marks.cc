@@ -102,9 +102,9 @@ bool isCatalogPod(const kubeapi::Pod& pod) {
 bool holdsData(const kubeapi::Pod& pod, const kubeapi::LocalVolume& volume) {
   // Cluster Autoscaler also ignores in-memory volumes. Service meshes and /dev/shm use them.
   if (volume.in_memory || isOfServiceMesh(pod, volume)) return false;
-  // The operator adds these volumes, and an init container fills them in each pod.
-  if (volume.name.view().starts_with("stowage-") && isControlledBy(pod, "StatefulGroup"))
-    return false;
+  // The operator adds this volume, and an init container fills it in each pod. Pods from before
+  // version 0.5.0 do not list it in their annotation.
+  if (volume.name.view() == "stowage-agent" && isControlledBy(pod, "StatefulGroup")) return false;
   std::string safe = "," + markOf(pod.meta, kubeapi::kSafeToEvictLocalVolumes).value_or("") + ",";
   std::erase(safe, ' ');
   return volume.name.empty() || safe.find("," + volume.name.str() + ",") == std::string::npos;

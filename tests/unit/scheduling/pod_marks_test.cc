@@ -31,6 +31,7 @@ TEST(PodMarks, LastingReasonsPinAPod) {
   EXPECT_TRUE(staysForGood(podOfA("ReplicaSet").label("scheduling.x-k8s.io/pod-group", "g")));
   EXPECT_TRUE(staysForGood(podOfA("ReplicaSet", "stowage-agent")));
   EXPECT_TRUE(staysForGood(podOfA("StatefulGroup", "data")));
+  EXPECT_TRUE(staysForGood(podOfA("StatefulGroup", "stowage-data")));
 }
 
 TEST(PodMarks, PassingAndWaivedReasonsDoNot) {
