@@ -70,6 +70,14 @@ base::Result<kubeapi::hooks::Role> HookRunner::role(const std::stop_token& stop)
 }
 
 hookserver::Reply HookRunner::answer(const Verb& verb, const kubeapi::hooks::Request& request) {
+  hookserver::Reply reply = runOrReport(verb, request);
+  reply.allows_switchover =
+      std::string_view(verb.hook) == "removeShard" && reply.verdict == Verdict::kWorking;
+  return reply;
+}
+
+hookserver::Reply HookRunner::runOrReport(const Verb& verb,
+                                          const kubeapi::hooks::Request& request) {
   const std::string key =
       fmt::format("{} {} {}{}", verb.path, base::jsonString(request.pod),
                   base::jsonString(request.operation_id),
@@ -83,14 +91,16 @@ hookserver::Reply HookRunner::answer(const Verb& verb, const kubeapi::hooks::Req
   const bool has_result =
       run.key == key && run.result && clock_.now() - run.ended < kResultLifetime;
   if (!run.running && !has_result) {
+    if (request.cancelled) return {Verdict::kRefused, "the hook is not running"};
+    if (verb.lane == Verb::kChange && runs_.at(Verb::kSwitchover).running)
+      return {Verdict::kWorking, "switchover is still running"};
     if (!settings) return {Verdict::kFailed, settings.error().message()};
     const auto hook = settings->hooks.find(verb.hook);
     if (hook == settings->hooks.end())
       return {Verdict::kWorking, fmt::format("agent.{} has not reached this pod yet", verb.hook)};
     start(verb, key, hook->second, withRequest(own_, request));
   }
-  const bool switches_over = std::string_view(verb.hook) == "switchover";
-  ended_.wait_for(lock, switches_over ? kWaitInSwitchover : kWaitInCall,
+  ended_.wait_for(lock, verb.lane == Verb::kSwitchover ? kWaitInSwitchover : kWaitInCall,
                   [&] { return !run.running || run.key != key; });
   if (finished_.contains(key)) return {};
   // Another call may have taken the result.
@@ -104,8 +114,7 @@ hookserver::Reply HookRunner::answer(const Verb& verb, const kubeapi::hooks::Req
 
 bool HookRunner::switchoverRuns() {
   const base::MutexLock lock(mutex_);
-  const Run& run = runs_.at(Verb::kChange);
-  return run.running && run.hook == "switchover";
+  return runs_.at(Verb::kSwitchover).running;
 }
 
 void HookRunner::start(const Verb& verb, const std::string& key, Hook hook, Variables variables) {
@@ -150,7 +159,7 @@ void HookRunner::finish(const Verb& verb, const base::Result<StepOutput>& result
   } else {
     base::log().warn("a hook failed", {{"operation", run.key}, {"error", run.last_failure}});
   }
-  if (result && verb.lane == Verb::kChange) {
+  if (result && (verb.lane == Verb::kChange || verb.lane == Verb::kSwitchover)) {
     if (const base::Status saved = finished_.add(run.key); !saved.ok()) {
       base::log().error("the hook may run again after a restart of the agent",
                         {{"operation", run.key}, {"error", saved.message()}});

@@ -1,9 +1,9 @@
 // HookRunner: answers the operator's calls by running the pod's hooks.
 //
-//   role                    runs during the call
-//   the other hooks         run in the background; a call waits briefly, and then answers 202
-//   switchover, join, leave run one at a time, and not again once their operation has succeeded
-//   removeShard             the same
+// `role` runs during the call. The other hooks run in the background: a call waits briefly, and
+// then answers 202. `join`, `leave` and `removeShard` run one at a time, and do not start during a
+// `switchover`. A `switchover` does not wait for them, because its pod may be about to stop. None
+// of these four runs again once its operation has succeeded.
 //
 // One call gets the result of a gate or a failure. The call after it runs the hook again.
 // Thread safety: any thread. Ownership: steps and clock outlive it. Destroying it ends the hooks
@@ -28,10 +28,10 @@ namespace stowage::agent {
 struct Verb {
   const char* path;  // The name in the hooks protocol.
   const char* hook;  // The name in spec.agent.
-  enum Lane : std::uint8_t { kChange, kGateBefore, kGateAfter } lane;
+  enum Lane : std::uint8_t { kSwitchover, kChange, kGateBefore, kGateAfter } lane;
 };
 inline constexpr std::array<Verb, 6> kVerbs = {
-    {{"switchover", "switchover", Verb::kChange},
+    {{"switchover", "switchover", Verb::kSwitchover},
      {"join", "join", Verb::kChange},
      {"leave", "leave", Verb::kChange},
      {"remove-shard", "removeShard", Verb::kChange},
@@ -59,6 +59,7 @@ class HookRunner {
     std::jthread thread;
   };
 
+  hookserver::Reply runOrReport(const Verb& verb, const kubeapi::hooks::Request& request);
   void start(const Verb& verb, const std::string& key, Hook hook, Variables variables)
       REQUIRES(mutex_);
   base::Result<StepOutput> execute(const Hook& hook, const Variables& variables,
@@ -74,7 +75,7 @@ class HookRunner {
   std::condition_variable_any ended_;
   std::string role_failure_ GUARDED_BY(mutex_);  // the last one that was logged
   FinishedOperations finished_ GUARDED_BY(mutex_);
-  std::array<Run, 3> runs_ GUARDED_BY(mutex_);  // last: their threads use the members above
+  std::array<Run, 4> runs_ GUARDED_BY(mutex_);  // last: their threads use the members above
 };
 
 }  // namespace stowage::agent

@@ -105,7 +105,8 @@ struct HookAnswer {
   std::string message;
   // How long the caller waited.
   base::Duration took{};
-  bool unknown_hook = false;  // the agent answered 404
+  bool unknown_hook = false;       // The agent answered 404.
+  bool allows_switchover = false;  // The agent can switch over while this hook is running.
 };
 
 struct HookRequest {

@@ -146,7 +146,9 @@ HookAnswer AgentClient::askNow(const HookRequest& request) {
     case kubeapi::hooks::Verdict::kDone:
       return {HookAnswer::Kind::kDone, std::move(message)};
     case kubeapi::hooks::Verdict::kWorking:
-      return {HookAnswer::Kind::kWorking, std::move(message)};
+      return {.kind = HookAnswer::Kind::kWorking,
+              .message = std::move(message),
+              .allows_switchover = kubeapi::hooks::allowsSwitchover(answer->body)};
     case kubeapi::hooks::Verdict::kRefused:
       return {HookAnswer::Kind::kRefused, message.empty() ? "refused" : std::move(message)};
     case kubeapi::hooks::Verdict::kFailed:

@@ -128,6 +128,7 @@ std::string encodeRequest(const Request& request) {
   if (!request.candidate.empty()) appendMember(out, "candidate", request.candidate);
   if (request.bootstrap) out += R"(,"bootstrap":true)";
   if (request.new_shard) out += R"(,"newShard":true)";
+  if (request.cancelled) out += R"(,"cancelled":true)";
   if (request.desired_shards > 0)
     out += R"(,"desiredShards":)" + std::to_string(request.desired_shards);
   appendOtherShards(out, request.other_shards);
@@ -151,6 +152,7 @@ base::Result<Request> decodeRequest(std::string_view body) {
       return base::fail(
           wrong("peers must be a list of objects with the strings pod, host, ip and role"));
     if (scan.key() == "newShard") request.new_shard = scan.value() == "true";
+    if (scan.key() == "cancelled") request.cancelled = scan.value() == "true";
     if (scan.key() == "desiredShards")
       request.desired_shards =
           std::max(base::parseNumber<std::int32_t>(scan.value()).value_or(0), 0);
@@ -195,10 +197,20 @@ std::string messageOf(std::string_view body) {
                                       : std::string();
 }
 
-std::string encodeMessage(std::string_view message) {
+std::string encodeMessage(std::string_view message) { return encodeMessage(message, false); }
+
+std::string encodeMessage(std::string_view message, bool allows_switchover) {
   std::string out = "{";
   appendMember(out, "message", base::utf8Prefix(message, kMaxMessage));
-  return out + "}";
+  return out + (allows_switchover ? R"(,"allowsSwitchover":true})" : "}");
+}
+
+bool allowsSwitchover(std::string_view body) {
+  JsonScan scan(body);
+  while (scan.next()) {
+    if (scan.key() == "allowsSwitchover") return scan.value() == "true";
+  }
+  return false;
 }
 
 base::Result<Role> decodeRole(std::string_view body) {

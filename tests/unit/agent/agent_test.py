@@ -178,6 +178,30 @@ class Operations(AgentCase):
         self.assertEqual([self.result(verb)[0] for verb in ("leave", "join")], [200] * 2)
         self.assertEqual(self.lines("runs"), ["join", "leave"])
 
+    def test_a_switchover_does_not_wait_for_a_removal(self):
+        os.mkfifo(self.folder / "go")
+        self.hooks(removeShard=sh("cat go"), switchover=sh("true"))
+        self.assertEqual(self.ask("remove-shard"), (202, {"message": "the hook is running", "allowsSwitchover": True}))
+        self.assertEqual(self.result("switchover")[0], 200)
+        (self.folder / "go").write_text("")
+        self.assertEqual(self.result("remove-shard")[0], 200)
+
+    def test_a_member_does_not_leave_during_its_switchover(self):
+        os.mkfifo(self.folder / "go")
+        self.hooks(switchover=sh("cat go; echo switchover >>runs"), leave=sh("echo leave >>runs"))
+        self.assertEqual([self.ask(verb)[0] for verb in ("switchover", "leave")], [202] * 2)
+        (self.folder / "go").write_text("")
+        self.assertEqual(self.result("leave")[0], 200)
+        self.assertEqual(self.lines("runs"), ["switchover", "leave"])
+
+    def test_a_cancelled_call_waits_for_its_hook_but_never_starts_it(self):
+        os.mkfifo(self.folder / "go")
+        self.hooks(removeShard=sh("echo >>runs; cat go; exit 1"))
+        self.assertEqual([self.ask("remove-shard", cancelled=later)[0] for later in (False, True)], [202] * 2)
+        (self.folder / "go").write_text("")
+        self.assertEqual([self.result("remove-shard", cancelled=True)[0] for _ in range(2)], [409] * 2)
+        self.assertEqual(len(self.lines("runs")), 1)
+
     def test_a_slow_gate_names_its_last_failure(self):
         os.mkfifo(self.folder / "go")
         self.hooks(preDisruption=sh("test -e ran && cat go; touch ran; echo behind; exit 1"))
