@@ -20,7 +20,8 @@ inline PodInputs inputsOf(const Observed& observed, const Names& names, const Re
           group.spec.shards,
           group.spec.replicas,
           observed.scheduler,
-          observed.operator_account};
+          observed.operator_account,
+          &observed.domains};
 }
 
 }  // namespace stowage::statefulgroup

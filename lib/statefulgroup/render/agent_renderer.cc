@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "kubeapi/kept_annotations.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/revision_content.h"
 
@@ -157,6 +158,15 @@ Json apiAccessVolume() {
   return {{"name", kApiAccessVolume}, {"projected", {{"sources", Json::array({token, ca})}}}};
 }
 
+// Cluster Autoscaler would otherwise keep the member's node because of this emptyDir.
+void markProgramVolumeAsDisposable(Json& annotations) {
+  Json& volumes = annotations[std::string(kubeapi::kSafeToEvictLocalVolumes)];
+  if (!volumes.is_null() && !volumes.is_string()) return;  // The API server rejects the pod.
+  const std::string listed = volumes.is_null() ? std::string() : volumes.get<std::string>();
+  if (fmt::format(",{},", listed).find(fmt::format(",{},", kProgramVolume)) == std::string::npos)
+    volumes = fmt::format("{}{}{}", listed, listed.empty() ? "" : ",", kProgramVolume);
+}
+
 }  // namespace
 
 void addAgent(Json& pod_spec, const PodInputs& inputs) {
@@ -181,17 +191,17 @@ void addAgent(Json& pod_spec, const PodInputs& inputs) {
   for (Json& container : pod_spec["containers"]) addPreStop(container, handoverSeconds(pod_spec));
 }
 
-Json agentAnnotations(const PodInputs& inputs) {
+void addAgentAnnotations(Json& annotations, const PodInputs& inputs) {
   const RevisionContent& content = inputs.revision.content();
-  Json annotations = Json::object();
   Json settings = hooksOfAgent(content.agent);
   if (!settings.empty() && !inputs.operator_account.empty())
     annotations[std::string(kOperatorAccountAnnotation)] = inputs.operator_account;
   if (!settings.empty())
     annotations[std::string(kAgentPortAnnotation)] = toText(content.agent.at("port"));
   if (content.pre_stop) settings["preStop"] = *content.pre_stop;
-  if (!settings.empty()) annotations[std::string(kAgentAnnotation)] = toText(settings);
-  return annotations;
+  if (settings.empty()) return;
+  annotations[std::string(kAgentAnnotation)] = toText(settings);
+  markProgramVolumeAsDisposable(annotations);
 }
 
 }  // namespace stowage::statefulgroup

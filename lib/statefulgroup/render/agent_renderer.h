@@ -22,7 +22,7 @@ inline constexpr std::string_view kStoppingAnnotation = "stowage.dev/stopping";
 
 // The containers of `pod_spec` must already have the operator's variables.
 void addAgent(Json& pod_spec, const PodInputs& inputs);
-// Returns a JSON object, which is empty for pods without the agent.
-Json agentAnnotations(const PodInputs& inputs);
+// `annotations` is a JSON object that already has those of the template.
+void addAgentAnnotations(Json& annotations, const PodInputs& inputs);
 
 }  // namespace stowage::statefulgroup

@@ -97,7 +97,7 @@ Json metadataOf(const PodInputs& inputs, const Json& user) {
   labels.update(ours);
   annotations.update(Json{{kShardsAnnotation, std::to_string(inputs.shards)},
                           {kReplicasAnnotation, std::to_string(inputs.replicas)}});
-  annotations.update(agentAnnotations(inputs));
+  addAgentAnnotations(annotations, inputs);
   metadata["labels"] = std::move(labels);
   metadata["annotations"] = std::move(annotations);
   metadata["ownerReferences"] = Json::array({ownerReference(inputs.group, Ownership::kController)});
@@ -199,9 +199,12 @@ Json podJson(const PodInputs& inputs) {
 std::string renderPod(const PodInputs& inputs) { return toText(podJson(inputs)); }
 
 PodInputs ofRevision(const PodInputs& inputs, const Revision& revision) {
-  return {inputs.group,     inputs.names,           revision,      inputs.replica,
-          inputs.slot,      inputs.first_of_shard,  inputs.shards, inputs.replicas,
-          inputs.scheduler, inputs.operator_account};
+  return {inputs.group,     inputs.names,
+          revision,         inputs.replica,
+          inputs.slot,      inputs.first_of_shard,
+          inputs.shards,    inputs.replicas,
+          inputs.scheduler, inputs.operator_account,
+          inputs.domains};
 }
 
 }  // namespace stowage::statefulgroup

@@ -2,6 +2,7 @@
 // gives a revision the same containers, volumes and required placement rules.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,6 +30,8 @@ struct PodInputs {
   // The account that stowage-agent trusts. It is also an annotation that is patched when it
   // changes.
   std::string_view operator_account = {};
+  // Observed::domains, or null if they are unknown.
+  const std::map<base::Symbol, int>* domains = nullptr;
 };
 
 // Returns the first shard for each distinct combination of shardOverrides.

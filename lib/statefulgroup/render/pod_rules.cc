@@ -6,7 +6,6 @@
 #include "statefulgroup/labels.h"
 #include "statefulgroup/render/owned_meta.h"
 #include "statefulgroup/revision_content.h"
-#include "statefulgroup/slots.h"
 
 namespace stowage::statefulgroup {
 
@@ -31,9 +30,6 @@ constexpr int kGroupNodeWeight = 3;
 constexpr int kGroupZoneWeight = 1;
 // Two pods repel each other with twice kGroupZoneWeight, because the terms of both count.
 constexpr int kZonePartnerWeight = 2 * kGroupZoneWeight + 1;
-// In a soft constraint, a higher maxSkew only weakens the score. This is about as strong as
-// kube-scheduler's default spreading, and weaker than quorumSafe (docs/decisions/0055).
-constexpr int kGroupMaxSkew = 5;
 
 // Returns the named field, and sets it to `empty` if it is missing. Returns nullptr if it has
 // another type.
@@ -56,9 +52,19 @@ Json expression(std::string_view key, std::string_view op, std::string_view valu
   return {{"key", key}, {"operator", op}, {"values", Json::array({value})}};
 }
 
+bool isSoft(const Json& constraint) {
+  return textOf(constraint, "whenUnsatisfiable") == "ScheduleAnyway";
+}
+
+bool hasSoftConstraints(const Json& pod_spec) {
+  const Json* list = memberOf(pod_spec, "topologySpreadConstraints");
+  return list != nullptr && list->is_array() && std::any_of(list->begin(), list->end(), isSoft);
+}
+
 class RuleWriter {
  public:
-  RuleWriter(Json& pod_spec, const PodInputs& inputs) : spec_(pod_spec), inputs_(inputs) {}
+  RuleWriter(Json& pod_spec, const PodInputs& inputs)
+      : spec_(pod_spec), inputs_(inputs), template_spreads_(hasSoftConstraints(pod_spec)) {}
 
   void write() {
     const RevisionContent& content = inputs_.revision.content();
@@ -72,12 +78,54 @@ class RuleWriter {
                      {kOrdinalLabel, std::to_string(inputs_.replica.ordinal)}};
       addPreferred("podAntiAffinity", term(kHostname, matching(std::move(firsts))), kLeaderWeight);
     }
-    if (!content.failure_domains.empty()) spreadGroup();
+    const bool spreads_group = !content.failure_domains.empty() && inputs_.shards > 1;
+    if (spreads_group) spreadGroup();
+    // Karpenter gives up constraints from the front. The one by node comes last, because a new node
+    // can always meet it.
+    bool prefers_own_node = false;
+    for (const FailureDomain& domain : content.failure_domains) {
+      if (!hasPreference(domain)) continue;
+      if (domain.topology_key.view() == kHostname) {
+        prefers_own_node = true;
+      } else if (!wouldDisableTemplate(domain)) {
+        // With a constraint for each pair, Karpenter could put half of the group into one zone.
+        spreadEvenly(domain.topology_key.view(), isThreePairs() ? ourGroup() : ourShard());
+      }
+    }
+    if (spreads_group || prefers_own_node)
+      spreadEvenly(kHostname, spreads_group ? ourGroup() : ourShard());
   }
 
  private:
   static bool isRequiredApart(const FailureDomain& domain) {
     return domain.max_per_domain == 1 && domain.when_unsatisfiable == Unsatisfiable::kDoNotSchedule;
+  }
+
+  [[nodiscard]] bool isThreePairs() const { return inputs_.shards == 3 && inputs_.replicas == 2; }
+
+  // Returns whether the domain gives this pod a preferred anti-affinity against its shard.
+  [[nodiscard]] bool hasPreference(const FailureDomain& domain) const {
+    return !isRequiredApart(domain) &&
+           (domain.max_per_domain == 1 ||
+            (domain.quorum_safe == QuorumSafe::kPreferred && inputs_.slot));
+  }
+
+  // Schedulers ignore all of a pod's soft constraints on nodes that lack one of their labels. In a
+  // cluster without nodes, an autoscaler will launch some that have the label.
+  [[nodiscard]] bool wouldDisableTemplate(const FailureDomain& domain) const {
+    if (!template_spreads_ || inputs_.domains == nullptr) return false;
+    const auto count = [&](const Symbol& key) {
+      const auto found = inputs_.domains->find(key);
+      return found == inputs_.domains->end() ? 0 : found->second;
+    };
+    return count(Symbol(kHostname)) > 0 && count(domain.topology_key) == 0;
+  }
+
+  void spreadEvenly(std::string_view topology_key, Json labels) {
+    addSoftConstraint({{"topologyKey", topology_key},
+                       {"maxSkew", 1},
+                       {"whenUnsatisfiable", "ScheduleAnyway"},
+                       {"labelSelector", matching(std::move(labels))}});
   }
 
   void spreadShard(const FailureDomain& domain) {
@@ -109,33 +157,23 @@ class RuleWriter {
     Json* list = constraints();
     if (list == nullptr) return;
     for (const Json& existing : *list) {
-      if (textOf(existing, "topologyKey") == textOf(constraint, "topologyKey") &&
-          textOf(existing, "whenUnsatisfiable") == "ScheduleAnyway")
+      if (textOf(existing, "topologyKey") == textOf(constraint, "topologyKey") && isSoft(existing))
         return;
     }
     list->push_back(std::move(constraint));
   }
 
-  // Zones get no spread constraint, because schedulers ignore all of a pod's soft constraints on
-  // nodes that lack one of their labels.
+  // Unlike spread constraints, these terms also work on nodes without a zone label.
   void spreadGroup() {
-    const Json group = {{kGroupUidLabel, inputs_.group.uid.view()}};
-    // The shard's own rules already cover a single shard that fits into one slot.
-    if (inputs_.shards == 1 && inputs_.replicas <= kSlotSize) return;
+    const Json group = ourGroup();
     addPreferred("podAntiAffinity", term(kZone, matching(group)), kGroupZoneWeight);
-    if (inputs_.shards == 1) return;
     addPreferred("podAntiAffinity", term(kHostname, matching(group)), kGroupNodeWeight);
-    addSoftConstraint({{"topologyKey", kHostname},
-                       {"maxSkew", kGroupMaxSkew},
-                       {"whenUnsatisfiable", "ScheduleAnyway"},
-                       {"labelSelector", matching(group)}});
     // All shards start and update in the same order, so their leaders tend to share an ordinal.
     Json same_ordinal = group;
     same_ordinal[std::string(kOrdinalLabel)] = std::to_string(inputs_.replica.ordinal);
     addPreferred("podAntiAffinity", term(kZone, matching(same_ordinal)), kGroupZoneWeight);
     addPreferred("podAntiAffinity", term(kHostname, matching(same_ordinal)), kGroupNodeWeight);
-    if (inputs_.shards == 3 && inputs_.replicas == 2 && !inputs_.first_of_shard)
-      joinZoneOfNextShard();
+    if (isThreePairs() && !inputs_.first_of_shard) joinZoneOfNextShard();
   }
 
   // Three pairs fill three zones evenly only if no two pairs use the same two zones. Otherwise the
@@ -160,8 +198,7 @@ class RuleWriter {
     const bool by_shard = exclusive.scope == ExclusiveScope::kShard;
     const std::string_view uid = inputs_.group.uid.view();
     const std::string shard = std::to_string(inputs_.replica.shard);
-    addRequired("podAffinity",
-                term(key, matching(by_shard ? ourShard() : Json{{kGroupUidLabel, uid}})));
+    addRequired("podAffinity", term(key, matching(by_shard ? ourShard() : ourGroup())));
     Json others =
         term(key, {{"matchExpressions", Json::array({expression(kGroupUidLabel, "Exists"),
                                                      expression(kGroupUidLabel, "NotIn", uid)})}});
@@ -175,6 +212,7 @@ class RuleWriter {
                                                      expression(kShardLabel, "NotIn", shard)})}}));
   }
 
+  [[nodiscard]] Json ourGroup() const { return {{kGroupUidLabel, inputs_.group.uid.view()}}; }
   [[nodiscard]] Json ourShard() const {
     return shardSelector(inputs_.group, inputs_.replica.shard);
   }
@@ -205,6 +243,7 @@ class RuleWriter {
 
   Json& spec_;
   const PodInputs& inputs_;
+  const bool template_spreads_;
 };
 
 }  // namespace

@@ -12,6 +12,9 @@
 //  - leaderSpread becomes a preferred anti-affinity between the first members of all shards.
 //  - The whole group prefers different nodes and zones. This depends on the group's size when the
 //    pod is created. It is not part of the revision, so it never restarts a pod.
+//  - Soft spread constraints repeat the preferences that matter most. Karpenter drops the heaviest
+//    anti-affinities first, but gives up spread constraints only after all of them
+//    (docs/decisions/0064).
 #pragma once
 
 #include "statefulgroup/json_value.h"

@@ -51,8 +51,12 @@ class ServiceWriter {
   }
 
   void client(int shard) {
+    // Every member has this label. It only makes the selector differ from that of the headless
+    // Service, because the Deployment Safeguards of AKS refuse two Services with the same one.
+    Json members = shardSelector(group_.meta, shard);
+    members[std::string(kGroupLabel)] = group_.meta.name.view();
     add(names_.clientService(shard), shard, {},
-        {{"type", "ClusterIP"}, {"selector", shardSelector(group_.meta, shard)}});
+        {{"type", "ClusterIP"}, {"selector", std::move(members)}});
     for (const auto& role : services_.client.roles) {
       Json selector = shardSelector(group_.meta, shard);
       selector[std::string(kRoleLabel)] = role.view();

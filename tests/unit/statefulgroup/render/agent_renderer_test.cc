@@ -67,6 +67,18 @@ TEST(AgentSpec, ItsHooksAreSwitchedOnAndNoOthers) {
 
 TEST(AgentPod, IsTheSameInEveryOperator) { expectGolden("pod-agent", agentPodText(agentGroup())); }
 
+TEST(AgentPod, TellsClusterAutoscalerThatOnlyItsOwnVolumeIsDisposable) {
+  const std::string key = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
+  const auto listed = [&](const Json& by_user) {
+    const Json change = {{"template", {{"metadata", {{"annotations", {{key, by_user}}}}}}}};
+    return Json::parse(agentPodText(agentGroup(change.dump())))["metadata"]["annotations"][key];
+  };
+  EXPECT_EQ(listed(nullptr), "stowage-agent");
+  EXPECT_EQ(listed("tmp,stowage-agent-cache"), "tmp,stowage-agent-cache,stowage-agent");
+  EXPECT_EQ(listed("stowage-agent,tmp"), "stowage-agent,tmp");
+  EXPECT_EQ(agentPodText(agentGroup(R"({"agent": null})")).find(key), std::string::npos);
+}
+
 TEST(AgentPod, TheContainersOwnPreStopHookRunsAfterTheWait) {
   const auto arguments = [](const char* hook) {
     Json spec = Json::parse(kWithAgent);

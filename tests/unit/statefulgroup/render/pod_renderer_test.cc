@@ -18,7 +18,17 @@ struct Rendered {
       : group(std::move(from)), names(group), revision(revisionOf(group)) {}
 
   [[nodiscard]] std::string text() const {
-    return renderPod({group.meta, names, revision, replica, slot, first, shards, 3});
+    return renderPod({group.meta,
+                      names,
+                      revision,
+                      replica,
+                      slot,
+                      first,
+                      shards,
+                      3,
+                      "stowage-scheduler",
+                      {},
+                      &domains});
   }
   [[nodiscard]] Json pod() const { return Json::parse(text()); }
   [[nodiscard]] Json spec() const { return pod()["spec"]; }
@@ -35,6 +45,7 @@ struct Rendered {
   std::optional<int> slot = 0;
   bool first = false;
   int shards = 2;
+  std::map<base::Symbol, int> domains;
 };
 
 Json topologyOf(const Json& domains) { return {{"topology", {{"failureDomains", domains}}}}; }
@@ -204,7 +215,27 @@ TEST(RenderPod, SpreadingTheGroupRequiresNothingAndKeepsTheUsersConstraint) {
                                  {"maxSkew", 1},
                                  {"whenUnsatisfiable", "ScheduleAnyway"}}});
   spec["template"]["spec"]["topologySpreadConstraints"] = own;
-  EXPECT_EQ(Rendered(groupWith(spec)).spec()["topologySpreadConstraints"], own);
+  Rendered made(groupWith(spec));
+  const Json constraints = made.spec()["topologySpreadConstraints"];
+  EXPECT_EQ(constraints[0], own[0]);
+  EXPECT_THAT(keys(constraints),
+              ::testing::ElementsAre("kubernetes.io/hostname", "topology.kubernetes.io/zone"));
+  // On nodes without zones, a constraint by zone would turn the user's off.
+  made.domains = {{"kubernetes.io/hostname", 3}, {"topology.kubernetes.io/zone", 0}};
+  EXPECT_EQ(made.spec()["topologySpreadConstraints"], own);
+}
+
+// Karpenter keeps these after it has dropped all anti-affinities, and the last one longest.
+TEST(RenderPod, SoftConstraintsSpreadAShardOverZonesAndThenTheGroupOverNodes) {
+  const Json constraints = Rendered(groupWith(Json::object())).spec()["topologySpreadConstraints"];
+  ASSERT_THAT(keys(constraints),
+              ::testing::ElementsAre("topology.kubernetes.io/zone", "kubernetes.io/hostname"));
+  EXPECT_TRUE(constraints[0]["labelSelector"]["matchLabels"].contains("stowage.dev/shard"));
+  EXPECT_FALSE(constraints[1]["labelSelector"]["matchLabels"].contains("stowage.dev/shard"));
+  for (const Json& constraint : constraints) {
+    EXPECT_EQ(constraint["maxSkew"], 1);
+    EXPECT_EQ(constraint["whenUnsatisfiable"], "ScheduleAnyway");
+  }
 }
 
 TEST(RenderPod, ExclusiveTopologyKeepsOthersOut) {
