@@ -6,6 +6,7 @@
 
 #include "base/log.h"
 #include "cmd/operator/domain_counts.h"
+#include "cmd/operator/usable_domains.h"
 #include "conventions/node_keys.h"
 #include "k8sclient/informer/informer.h"
 #include "kubeapi/node.h"
@@ -28,6 +29,7 @@ constexpr const char* kByNamespace = "namespace";
 constexpr const char* kByShard = "shard";
 constexpr const char* kByNode = "node";
 constexpr const char* kByHost = "host";
+constexpr const char* kHostnameLabel = "kubernetes.io/hostname";
 constexpr const char* kOutOfService = "node.kubernetes.io/out-of-service";
 
 std::string groupKey(const kubeapi::ObjectMeta& meta) {
@@ -183,9 +185,12 @@ class GroupCaches::Informers {
     observed.is_host = [this](const std::string& host) {
       return !nodes_.cache().byIndex(kByHost, host).empty();
     };
-    for (const auto& domain : observed.group->spec.topology.failure_domains)
-      observed.domains[domain.topology_key] =
-          domains_.count(domain.topology_key, [this] { return nodes_.cache().list(); });
+    const auto all_nodes = [this] { return nodes_.cache().list(); };
+    for (const auto& domain : observed.group->spec.topology.failure_domains) {
+      for (const base::Symbol& label : {domain.topology_key, base::Symbol(kHostnameLabel)})
+        observed.domains[label] = domains_.count(label, all_nodes);
+    }
+    observed.usable_domains = usableDomainsOf(all_nodes);
     return observed;
   }
 
@@ -247,7 +252,7 @@ class GroupCaches::Informers {
       return std::vector<std::string>{budget.meta.ns.str()};
     });
     nodes_.cache().addIndex(kByHost, [](const kubeapi::Node& node) {
-      const auto* host = node.meta.labels.find("kubernetes.io/hostname");
+      const auto* host = node.meta.labels.find(kHostnameLabel);
       return std::vector<std::string>{host == nullptr ? std::string() : host->str()};
     });
     pods_.cache().addIndex(kByGroup, byGroup<kubeapi::MemberPod>);

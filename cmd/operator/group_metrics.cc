@@ -35,6 +35,7 @@ enum Family : std::size_t {
   kCondition,
   kRolloutStuck,
   kBudgetsOff,
+  kSkewed,
   kUnhealthy,
   kQuarantined,
   kTimeAtFloor,
@@ -86,6 +87,12 @@ const std::vector<base::MetricFamily>& families() {
       {MetricType::kGauge,
        "stowage_group_budgets_off",
        "1 if the group's PodDisruptionBudgets are not in force, or another one selects its pods.",
+       {"group", "namespace"},
+       {}},
+      {MetricType::kGauge,
+       "stowage_group_skewed",
+       "1 if one node or zone has too many of the group's voters or leaders, although their pods "
+       "could be spread.",
        {"group", "namespace"},
        {}},
       {MetricType::kGauge,
@@ -165,6 +172,13 @@ bool rolloutStuck(const StatefulGroup& group) {
          std::find(kStuck.begin(), kStuck.end(), progressing->reason) != kStuck.end();
 }
 
+// Spread is also False if the cluster has too few zones, which moving pods cannot fix.
+bool isSkewed(const StatefulGroup& group) {
+  const kubeapi::Condition* spread = kubeapi::findCondition(group.status.conditions, "Spread");
+  return spread != nullptr &&
+         (spread->reason == "Skewed" || spread->reason == "LeadersConcentrated");
+}
+
 // For a group that has never had a leader, only Ready has that reason.
 bool hasNoLeader(const StatefulGroup& group) {
   return std::any_of(group.status.conditions.begin(), group.status.conditions.end(),
@@ -175,7 +189,7 @@ bool hasNoLeader(const StatefulGroup& group) {
 bool alerts(const StatefulGroup& group) {
   return headroom(group).value_or(0) < 0 || hasNoLeader(group) ||
          conditionIs(group, "Degraded", "True") || conditionIs(group, "TemplateValid", "False") ||
-         rolloutStuck(group) || conditionIs(group, "BudgetsSynced", "False");
+         rolloutStuck(group) || conditionIs(group, "BudgetsSynced", "False") || isSkewed(group);
 }
 
 std::vector<kubeapi::StatefulGroupPtr> shownGroups(
@@ -241,6 +255,7 @@ std::vector<SeriesFamily> groupMetrics(const GroupFacts& facts) {
     out[kLeaderless].series.emplace_back(labels, hasNoLeader(*group) ? 1 : 0);
     out[kRolloutStuck].series.emplace_back(labels, rolloutStuck(*group) ? 1 : 0);
     out[kBudgetsOff].series.emplace_back(labels, conditionIs(*group, "BudgetsSynced", "False"));
+    out[kSkewed].series.emplace_back(labels, isSkewed(*group) ? 1 : 0);
     out[kUnhealthy].series.emplace_back(labels, static_cast<int>(status.unhealthy_replicas.size()) +
                                                     status.unhealthy_replicas_omitted);
     const std::string key = kubeapi::objectKey(group->meta);

@@ -48,6 +48,9 @@ struct ObservedRole {
   bool cut_off = false;      // and no other agent of the shard has answered meanwhile
 };
 
+// Counts the failure domains of a topology key that have a node on which the pod may run.
+using UsableDomains = std::function<int(const kubeapi::MemberPod& pod, const Symbol& topology_key)>;
+
 struct Observed {
   kubeapi::StatefulGroupPtr group;
   std::vector<kubeapi::MemberPodPtr> pods;                // with a label of the group's name
@@ -57,9 +60,10 @@ struct Observed {
   std::vector<kubeapi::ControllerRevisionPtr> revisions;  // with a label of the group's name
   std::map<Symbol, ObservedNode> nodes;                   // of the pods, by name
   std::map<Symbol, ObservedRole> roles;                   // by pod uid
-  // The number of failure domains in the cluster for each topology key of the spec. It is empty if
-  // the numbers are unknown.
+  // The number of failure domains in the cluster for each topology key of the spec, and for
+  // kubernetes.io/hostname. It is empty if the numbers are unknown.
   std::map<Symbol, int> domains;
+  UsableDomains usable_domains;  // Empty if the nodes are unknown.
   // Tells whether any node has this value of the label kubernetes.io/hostname, which may differ
   // from the node's name. It is empty if the nodes are unknown.
   std::function<bool(const std::string& host)> is_host;

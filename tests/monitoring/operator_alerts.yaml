@@ -19,6 +19,7 @@ tests:
       - {series: 'stowage_group_condition{job="stowage-operator", instance="a", namespace="shop", group="db", type="TemplateValid"}', values: '1x20 0x4 1x36'}
       - {series: 'stowage_group_rollout_stuck{job="stowage-operator", instance="a", namespace="shop", group="db"}', values: '0x20 1x4 0x36'}
       - {series: 'stowage_group_budgets_off{job="stowage-operator", instance="a", namespace="shop", group="db"}', values: '0x20 1x8 0x32'}
+      - {series: 'stowage_group_skewed{job="stowage-operator", instance="a", namespace="shop", group="db"}', values: '0x20 1x8 0x32'}
       - {series: 'stowage_role_probe_failures_total{job="stowage-operator", instance="a"}', values: '0+5x60'}
     promql_expr_test:
       - {expr: 'ALERTS{alertname="StowageOperatorDown", alertstate="firing"}', eval_time: 30m, exp_samples: []}
@@ -29,6 +30,7 @@ tests:
       - {expr: 'ALERTS{alertname="StowageGroupRolloutStuck", alertstate="firing"}', eval_time: 25m, exp_samples: []}
       - {expr: 'ALERTS{alertname="StowageGroupTemplateRejected", alertstate="firing"}', eval_time: 25m, exp_samples: []}
       - {expr: 'ALERTS{alertname="StowageGroupBudgetConflict", alertstate="firing"}', eval_time: 29m, exp_samples: []}
+      - {expr: 'ALERTS{alertname="StowageGroupNotSpread", alertstate="firing"}', eval_time: 29m, exp_samples: []}
       - {expr: 'ALERTS{alertname="StowageRoleProbesFail", alertstate="firing"}', eval_time: 30m, exp_samples: []}
 
   - name: above the limits
@@ -46,6 +48,7 @@ tests:
       - {series: 'stowage_group_no_leader{job="stowage-operator", instance="a", namespace="shop", group="db"}', values: '1x60'}
       - {series: 'stowage_group_rollout_stuck{job="stowage-operator", instance="a", namespace="shop", group="db"}', values: '1x60'}
       - {series: 'stowage_group_budgets_off{job="stowage-operator", instance="a", namespace="shop", group="db"}', values: '1x60'}
+      - {series: 'stowage_group_skewed{job="stowage-operator", instance="a", namespace="shop", group="db"}', values: '1x60'}
       - {series: 'stowage_role_probe_failures_total{job="stowage-operator", instance="a"}', values: '0+30x60'}
     promql_expr_test:
       - expr: 'ALERTS{alertstate="firing"}'
@@ -60,6 +63,7 @@ tests:
           - {labels: 'ALERTS{alertname="StowageGroupRolloutStuck", alertstate="firing", group="db", namespace="shop", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageGroupTemplateRejected", alertstate="firing", group="db", namespace="shop", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageGroupBudgetConflict", alertstate="firing", group="db", namespace="shop", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="StowageGroupNotSpread", alertstate="firing", group="db", namespace="shop", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageRoleProbesFail", alertstate="firing", job="stowage-operator", severity="warning"}', value: 1}
 
   - name: one release is down, the one beside it answers

@@ -57,6 +57,15 @@ void readMemberSpec(JsonReading& reading, JsonElement element, MemberPod& out) {
       });
     } else if (key == "volumes") {
       readMemberVolumes(reading, value, out.claims);
+    } else if (key == "nodeSelector") {
+      readStringMap(reading, value, out.node_rules.selector);
+    } else if (key == "affinity") {
+      Affinity affinity;
+      readAffinity(reading, value, affinity);
+      out.node_rules.affinity = std::move(affinity.node_required);
+    } else if (key == "tolerations") {
+      readList(reading, value, out.node_rules.tolerations,
+               [&](JsonElement item, Toleration& one) { readToleration(reading, item, one); });
     }
   });
 }

@@ -42,6 +42,14 @@ struct MemberVolume {
   friend bool operator==(const MemberVolume&, const MemberVolume&) = default;
 };
 
+// The rules that limit the nodes on which a pod may run.
+struct MemberNodeRules {
+  Labels selector;
+  std::optional<NodeSelector> affinity;  // The required node affinity.
+  std::vector<Toleration> tolerations;
+  friend bool operator==(const MemberNodeRules&, const MemberNodeRules&) = default;
+};
+
 struct MemberPod {
   ObjectMeta meta;
   Symbol node_name;  // empty: not scheduled yet
@@ -57,6 +65,7 @@ struct MemberPod {
   std::vector<MemberContainerStatus> init_container_statuses;
   // The generation that the kubelet has seen, or 0 if it reports none.
   std::int64_t observed_generation = 0;
+  MemberNodeRules node_rules = {};
 };
 using MemberPodPtr = std::shared_ptr<const MemberPod>;
 

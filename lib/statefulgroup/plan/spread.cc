@@ -28,48 +28,89 @@ std::optional<int> limitOf(const FailureDomain& domain, const Spec& spec) {
   return limit;
 }
 
-SpreadFinding judge(const ShardView& shard, const FailureDomain& domain, int limit) {
+// Where the voters of a shard run.
+struct VoterPlacement {
+  int voters = 0;  // Those that have a node.
+  Symbol fullest;  // The domain with the most voters.
+  int in_fullest = 0;
+  const kubeapi::MemberPod* pod = nullptr;  // One of the voters in that domain.
+  Symbol unlabelled_node;
+};
+
+VoterPlacement placementOf(const ShardView& shard, const Symbol& topology_key) {
   std::map<Symbol, int> counts;
-  SpreadFinding finding;
+  VoterPlacement placement;
   for (const Member& member : shard.members) {
     if (!member.hasPod() || !member.voter || member.pod->node_name.empty()) continue;
-    const Symbol* value = member.node.labels.find(domain.topology_key);
+    ++placement.voters;
+    const Symbol* value = member.node.labels.find(topology_key);
     if (value == nullptr) {
-      finding = {SpreadFinding::Kind::kUnknown,
-                 fmt::format("node {} has no label {}", member.pod->node_name.view(),
-                             domain.topology_key.view())};
-      continue;
+      placement.unlabelled_node = member.pod->node_name;
+    } else if (const int count = ++counts[*value]; count > placement.in_fullest) {
+      placement.fullest = *value;
+      placement.in_fullest = count;
+      placement.pod = member.pod.get();
     }
-    if (++counts[*value] > limit)
-      return {SpreadFinding::Kind::kSkewed,
-              fmt::format("shard {}: more than {} in {} {}", shard.index, limit,
-                          domain.topology_key.view(), value->view())};
   }
-  return finding;
+  return placement;
+}
+
+// Two voters have no limit, but their data survives the loss of a domain only if they are apart.
+bool isWhollyInOneDomain(const VoterPlacement& placement, const FailureDomain& domain,
+                         const Spec& spec) {
+  const auto& exclusive = spec.topology.exclusive;
+  return domain.quorum_safe != QuorumSafe::kOff &&
+         !(exclusive && exclusive->topology_key == domain.topology_key) &&
+         placement.in_fullest == placement.voters &&
+         placement.voters >= std::max(wantedVoters(spec), 2);
+}
+
+// `in_cluster` is the number of domains of all nodes, or 0 if that is unknown.
+SpreadFinding judgeShard(const ShardView& shard, const FailureDomain& domain, const Spec& spec,
+                         int in_cluster, const UsableDomains& usable) {
+  const VoterPlacement placement = placementOf(shard, domain.topology_key);
+  const std::string_view key = domain.topology_key.view();
+  const auto limit = limitOf(domain, spec);
+  const bool in_one = isWhollyInOneDomain(placement, domain, spec);
+  const bool above_limit = limit && placement.in_fullest > *limit;
+  // Counting the usable domains visits all nodes, so it is done only if it can change the result.
+  const int domains = (in_one || above_limit) && in_cluster > 1 && usable
+                          ? usable(*placement.pod, domain.topology_key)
+                          : in_cluster;
+  if (in_one && domains > 1)
+    return {SpreadFinding::Kind::kSkewed,
+            fmt::format("shard {}: all {} voters are in {} {}", shard.index, placement.voters, key,
+                        placement.fullest.view())};
+  if (!limit) return {};
+  const int needed = (wantedVoters(spec) + *limit - 1) / *limit;
+  if (domains > 0 && domains < needed)
+    return {SpreadFinding::Kind::kTooFew,
+            fmt::format("{} voters with at most {} in each {} need {} of them, and the nodes {}"
+                        "have {}",
+                        wantedVoters(spec), *limit, key, needed,
+                        domains < in_cluster ? "that their pods may use " : "", domains)};
+  if (above_limit)
+    return {SpreadFinding::Kind::kSkewed,
+            fmt::format("shard {}: more than {} in {} {}", shard.index, *limit, key,
+                        placement.fullest.view())};
+  if (placement.unlabelled_node.empty()) return {};
+  return {SpreadFinding::Kind::kUnknown,
+          fmt::format("node {} has no label {}", placement.unlabelled_node.view(), key)};
 }
 
 }  // namespace
 
 SpreadFinding judgeSpread(const std::vector<ShardView>& shards, const Spec& spec,
-                          const std::map<Symbol, int>& domains) {
+                          const std::map<Symbol, int>& domains, const UsableDomains& usable) {
   SpreadFinding worst;
   for (const FailureDomain& domain : spec.topology.failure_domains) {
-    const auto limit = limitOf(domain, spec);
-    if (!limit) continue;
-    const int needed = (wantedVoters(spec) + *limit - 1) / *limit;
-    const auto there = domains.find(domain.topology_key);
-    // Without any domain, the check of the pods reports nodes without labels.
-    if (there != domains.end() && there->second > 0 && there->second < needed)
-      return {SpreadFinding::Kind::kTooFew,
-              fmt::format("{} voters with at most {} in each {} need {} of them, and the nodes "
-                          "have {}",
-                          wantedVoters(spec), *limit, domain.topology_key.view(), needed,
-                          there->second)};
+    const auto counted = domains.find(domain.topology_key);
     for (const ShardView& shard : shards) {
       if (!shard.wanted) continue;
-      SpreadFinding finding = judge(shard, domain, *limit);
+      SpreadFinding finding =
+          judgeShard(shard, domain, spec, counted == domains.end() ? 0 : counted->second, usable);
       if (finding.kind == SpreadFinding::Kind::kSkewed) return finding;
-      if (finding.kind == SpreadFinding::Kind::kUnknown) worst = std::move(finding);
+      if (finding.kind > worst.kind) worst = std::move(finding);
     }
   }
   return worst;

@@ -13,18 +13,20 @@
 namespace stowage::statefulgroup {
 
 struct SpreadFinding {
+  // Later kinds are reported in preference to earlier ones.
   enum class Kind : std::uint8_t {
     kSatisfied,
-    kTooFew,   // the nodes have fewer domains than needed
-    kSkewed,   // a domain holds more members of a shard than it should
-    kUnknown,  // nodes have no label for their domain
+    kUnknown,  // Nodes have no label for their domain.
+    kTooFew,   // The nodes that the pods may use have fewer domains than needed.
+    kSkewed,   // A domain holds more members of a shard than it should.
   } kind = Kind::kSatisfied;
   std::string message;
 };
 
-// `domains` is Observed::domains.
+// `domains` and `usable` come from Observed. The result is kSkewed only if the pods could be placed
+// better.
 SpreadFinding judgeSpread(const std::vector<ShardView>& shards, const kubeapi::group::Spec& spec,
-                          const std::map<Symbol, int>& domains);
+                          const std::map<Symbol, int>& domains, const UsableDomains& usable = {});
 
 // Returns a message with a remedy if one node has most of the group's leaders although other nodes
 // could take some. Otherwise it returns an empty string.

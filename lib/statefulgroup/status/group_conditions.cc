@@ -26,14 +26,15 @@ namespace {
 
 constexpr std::size_t kMaxMessage = 4096;
 
-// "0, 3, 7 and 12 more"
-std::string listed(const std::vector<int>& shards) {
+// Returns a text like "shard 0 has no leader" or "shards 0, 3, 7 and 12 more have no leader".
+std::string shardsHave(const std::vector<int>& shards, std::string_view what) {
   constexpr std::size_t kShown = 10;
+  if (shards.size() == 1) return fmt::format("shard {} has {}", shards.front(), what);
   std::string text;
   for (std::size_t i = 0; i < std::min(shards.size(), kShown); ++i)
     text += (i == 0 ? "" : ", ") + std::to_string(shards[i]);
   if (shards.size() > kShown) text += fmt::format(" and {} more", shards.size() - kShown);
-  return text;
+  return fmt::format("shards {} have {}", text, what);
 }
 
 class Conditions {
@@ -131,7 +132,7 @@ class Conditions {
 
   // The agents may know why these shards do not serve, and what a person has to do.
   [[nodiscard]] std::string explained(const char* what, const std::vector<int>& shards) const {
-    std::string text = what + listed(shards);
+    std::string text = shardsHave(shards, what);
     for (const ShardView& shard : view_.shards) {
       if (!std::binary_search(shards.begin(), shards.end(), shard.index)) continue;
       if (const std::string problem = roleProblemOf(shard, group_.spec); !problem.empty())
@@ -183,7 +184,7 @@ class Conditions {
     if (input_.template_check.state == TemplateCheck::State::kRejected)
       return {"False", "TemplateInvalid", input_.template_check.message};
     if (const auto below = belowFloor(); !below.empty() && wasFormed(group_))
-      return {"False", "QuorumLost", explained("shards with too few available members: ", below)};
+      return {"False", "QuorumLost", explained("too few available members", below)};
     // The members still follow the template before this one.
     if (mode == GroupMode::kRunning &&
         input_.template_check.state == TemplateCheck::State::kUnknown)
@@ -199,7 +200,7 @@ class Conditions {
     if (std::string problem = problemOfRoleHook(); !problem.empty())
       return {"False", "RoleUnknown", std::move(problem)};
     if (const auto shards = leaderless(true); !shards.empty())
-      return {"False", std::string(kNoLeader), explained("shards without a leader: ", shards)};
+      return {"False", std::string(kNoLeader), explained("no leader", shards)};
     for (const ShardView& shard : view_.shards) {
       if (std::string conflict = roleConflictOf(shard, group_.spec); !conflict.empty())
         return {"False", "RoleConflict", std::move(conflict)};
@@ -230,13 +231,13 @@ class Conditions {
     if (input_.plan.mode == GroupMode::kStopping) return {"False", "Terminating", ""};
     if (const auto below = belowFloor(); !below.empty())
       return {"False", wasFormed(group_) ? "QuorumLost" : "Forming",
-              explained("shards with too few available members: ", below)};
+              explained("too few available members", below)};
     if (const auto idle = notServing(); !idle.empty())
       return {"False", wasFormed(group_) ? std::string(kNotServing) : "Forming",
-              "shards without an available member: " + listed(idle)};
+              shardsHave(idle, "no available member")};
     if (const auto shards = leaderless(false); !shards.empty())
       return {"False", wasFormed(group_) ? std::string(kNoLeader) : "Forming",
-              explained("shards without a leader: ", shards)};
+              explained("no leader", shards)};
     if (!outage().empty()) return {"False", std::string(kWritesFail), outage()};
     return {"True", "QuorumHeld", ""};
   }
@@ -310,7 +311,8 @@ class Conditions {
   }
 
   Finding spread() {
-    SpreadFinding finding = judgeSpread(view_.shards, group_.spec, view_.observed.domains);
+    SpreadFinding finding = judgeSpread(view_.shards, group_.spec, view_.observed.domains,
+                                        view_.observed.usable_domains);
     if (std::string leaders = findLeaderConcentration(view_.shards, group_, view_.observed.domains);
         !leaders.empty()) {
       if (finding.kind == SpreadFinding::Kind::kSatisfied ||

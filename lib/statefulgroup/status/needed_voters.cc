@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/shard_lifecycle.h"
+#include "statefulgroup/quorum.h"
 #include "statefulgroup/status/group_status.h"
 
 namespace stowage::statefulgroup {
@@ -21,6 +21,15 @@ bool isUncountedNewVoter(const Member& member, const kubeapi::group::Spec& spec)
          (spec.membership.mode != kubeapi::group::HookMode::kNone && !member.agent.joined);
 }
 
+// The pod of a removed member may take a while to end. If peers remove members, its claims tell
+// whether the consensus still counts it.
+bool hasLeftShard(const Member& member, const kubeapi::group::Spec& spec) {
+  if (member.wanted || !member.voter || !isTerminating(member)) return false;
+  return !asksPeers(spec) || std::ranges::all_of(member.claims, [](const ObservedClaim& claim) {
+    return claim.quarantined() && claim.leaving().empty();
+  });
+}
+
 }  // namespace
 
 NeededVoters neededVoters(const ShardView& shard, const kubeapi::StatefulGroup& group) {
@@ -29,8 +38,12 @@ NeededVoters neededVoters(const ShardView& shard, const kubeapi::StatefulGroup& 
       std::count_if(shard.members.begin(), shard.members.end(),
                     [&](const Member& member) { return isUncountedNewVoter(member, spec); }));
   const int voters = wantedVoters(spec) - added;
-  if (added == 0 || voters <= 0 || !wasFormed(group))
-    return {minAvailableVoters(shard, spec), servingVoters(spec)};
+  if (added == 0 || voters <= 0 || !wasFormed(group)) {
+    const auto left = static_cast<int>(std::ranges::count_if(
+        shard.members, [&](const Member& member) { return hasLeftShard(member, spec); }));
+    const int counted = std::max(shard.wanted ? wantedVoters(spec) : 0, shard.knownVoters() - left);
+    return {floorOf(spec, counted), servingVoters(spec)};
+  }
   return {floorOf(spec, voters),
           spec.consensus.type == ConsensusType::kQuorum ? quorumOf(voters) : 1};
 }

@@ -110,7 +110,7 @@ TEST_F(GroupEventsIt, ABudgetConflictAndALostQuorumAreReported) {
   setReady("db-0-1", false);
   await("db", "Ready", "False/QuorumLost");
   EXPECT_THAT(awaitEvents("QuorumLost"),
-              ElementsAre(HasSubstr("shards with too few available members: 0")));
+              ElementsAre(HasSubstr("shard 0 has too few available members")));
   const std::string token = metricsToken(cluster_, ns_);
   EXPECT_EQ(operator_->metric("stowage_shard_headroom_min{group=\"db\",namespace=\"" + ns_ + "\"}",
                               token),

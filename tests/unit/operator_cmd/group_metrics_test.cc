@@ -67,6 +67,14 @@ TEST(GroupMetrics, FollowCreatedAndDeletedGroups) {
   group->status.conditions[0].reason = "NoLeader";
   EXPECT_THAT(registry.render(),
               HasSubstr("stowage_group_no_leader{group=\"db\",namespace=\"shop\"} 1\n"));
+  group->status.conditions.push_back({"Spread", "False", "", "", {}, 1});
+  for (const auto& [reason, value] :
+       {std::pair("TooFewDomains", 0), {"Skewed", 1}, {"LeadersConcentrated", 1}}) {
+    group->status.conditions.back().reason = reason;
+    EXPECT_THAT(registry.render(),
+                HasSubstr(fmt::format(
+                    "stowage_group_skewed{{group=\"db\",namespace=\"shop\"}} {}\n", value)));
+  }
   // A group that comes up has lost nothing.
   group->status.conditions[0].reason = "Forming";
   EXPECT_THAT(registry.render(), Not(HasSubstr("stowage_shard_headroom_min{")));

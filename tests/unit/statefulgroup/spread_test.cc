@@ -95,6 +95,22 @@ TEST(Spread, MostLeadersOnOneNodeAreReportedIfOtherNodesCouldTakeThem) {
   EXPECT_EQ(finding({"ab"}, 3), "");
 }
 
+TEST(Spread, AShardInOneZoneIsSkewedOnlyIfItsPodsMayUseAnother) {
+  const auto judge = [](const std::vector<const char*>& zones, int in_cluster, int usable) {
+    return judgeSpread({inZones(zones)}, specOf(static_cast<int>(zones.size())),
+                       {{Symbol("zone"), in_cluster}},
+                       [&](const kubeapi::MemberPod&, const Symbol&) { return usable; });
+  };
+  EXPECT_EQ(judge({"a", "a"}, 3, 2).kind, Kind::kSkewed);
+  EXPECT_EQ(judge({"a", "a"}, 3, 2).message, "shard 0: all 2 voters are in zone a");
+  EXPECT_EQ(judge({"a", "b"}, 3, 3).kind, Kind::kSatisfied);
+  EXPECT_EQ(judge({"a", "a"}, 3, 1).kind, Kind::kSatisfied);
+  EXPECT_EQ(judge({"a", "a"}, 1, 1).kind, Kind::kSatisfied);
+  EXPECT_EQ(judge({"a", "a", "a", "a"}, 3, 3).kind, Kind::kSkewed);
+  EXPECT_EQ(judge({"a", "a", "a"}, 3, 1).kind, Kind::kTooFew);
+  EXPECT_THAT(judge({"a", "a", "b"}, 3, 2).message, HasSubstr("that their pods may use have 2"));
+}
+
 TEST(Spread, NumbersOfTheUserCountToo) {
   kubeapi::group::Spec spec = specOf(5);
   spec.topology.failure_domains[0].max_per_domain = 1;

@@ -106,6 +106,14 @@ groups:
           summary: The PodDisruptionBudgets of {{ $labels.namespace }}/{{ $labels.group }} are not in force.
           description: Another PodDisruptionBudget selects the same pods, or the disruption controller does not run. Updates and drains wait.
           runbook_url: docs/runbooks/StowageGroupBudgetConflict.md
+      - alert: StowageGroupNotSpread
+        expr: max by (cluster, namespace, group) (stowage_group_skewed{job="stowage-operator"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: One node or zone can take {{ $labels.namespace }}/{{ $labels.group }} down.
+          description: It has too many of the group's voters or leaders, although they could be spread. The condition Spread names it.
+          runbook_url: docs/runbooks/StowageGroupNotSpread.md
       - alert: StowageRoleProbesFail
         expr: sum by (cluster, job) (rate(stowage_role_probe_failures_total{job="stowage-operator"}[5m])) > 0.1
         for: 15m

@@ -116,7 +116,7 @@ TEST_F(ShardLeaders, AShardWithoutALeaderIsNotAvailable) {
   EXPECT_THAT(checker.violations(), IsEmpty());
   EXPECT_EQ(condition("Ready"), "False/NoLeader");
   EXPECT_EQ(condition("Available"), "False/NoLeader");
-  EXPECT_THAT(events.lines, Contains("Warning LeaderLost shards without a leader: 0"));
+  EXPECT_THAT(events.lines, Contains("Warning LeaderLost shard 0 has no leader"));
   elect("db-0-1", 2);
   EXPECT_EQ(condition("Ready"), "True/AllReady");
   cluster.setReady("db-0-1", false);
@@ -158,7 +158,7 @@ TEST_F(ShardLeaders, TheConditionHasTheWordsOfAnAgentThatWaits) {
   view.roles[uidOf("db-0-1")] = {{}, 0, false, "start db-0-0"};
   react();
   EXPECT_EQ(status()["conditions"][0]["message"],
-            "shards with too few available members: 0; role of db-0-1: start db-0-0");
+            "shard 0 has too few available members; role of db-0-1: start db-0-0");
 }
 
 TEST_F(ShardLeaders, AGroupWithAFormerLeaderThatStillClaimsTheRoleIsNotReady) {

@@ -213,5 +213,27 @@ TEST_F(LeavingMembers, AMemberThatCannotJoinDoesNotDelayRecreatedOnes) {
   EXPECT_THAT(pods(), Not(Contains("db-0-4")));
 }
 
+TEST_F(LeavingMembers, AMemberThatHasLeftDoesNotCountTowardsTheQuorumWhileItsPodEnds) {
+  put(1, 3, members());
+  hanging = {"db-0-1"};
+  put(1, 1, members());
+  ASSERT_TRUE(cluster.isTerminating("db-0-1"));
+  EXPECT_EQ(condition("Available"), "True/QuorumHeld");
+  EXPECT_THAT(events.lines, Not(Contains(HasSubstr("QuorumLost"))));
+}
+
+TEST_F(LeavingMembers, AMemberThatIsDeletedBeforeItHasLeftStillCountsTowardsTheQuorum) {
+  put(1, 3, members());
+  hanging = {"db-0-1"};
+  hooks.answer = [](const HookRequest& request) -> HookAnswer {
+    if (request.subject.meta.name.view() != "db-0-1") return {};
+    return {HookAnswer::Kind::kWorking, "leaving"};
+  };
+  put(1, 1, members());
+  asAnotherClient([&] { cluster.remove({Resource::kPods, "ns", "db-0-1"}, {}); });
+  settle();
+  EXPECT_EQ(condition("Available"), "False/QuorumLost");
+}
+
 }  // namespace
 }  // namespace stowage::testing

@@ -132,7 +132,7 @@ TEST_F(GroupLife, ScaleInWaitsForItsFloor) {
   EXPECT_EQ(condition("Available"), "False/QuorumLost");
   EXPECT_THAT(
       events.lines,
-      Contains(HasSubstr("Warning QuorumLost shards with too few available members: 0")).Times(1));
+      Contains(HasSubstr("Warning QuorumLost shard 0 has too few available members")).Times(1));
   unready.clear();
   settle();
   EXPECT_THAT(pods(), SizeIs(3));

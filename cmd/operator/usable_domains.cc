@@ -1,0 +1,79 @@
+#include "cmd/operator/usable_domains.h"
+
+#include <algorithm>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+#include "conventions/node_keys.h"
+#include "conventions/node_labels.h"
+
+namespace stowage::operator_cmd {
+
+namespace {
+
+bool selectsNode(const kubeapi::MemberNodeRules& rules, const kubeapi::Labels& labels,
+                 const base::Symbol& name) {
+  for (const auto& [key, wanted] : rules.selector) {
+    const base::Symbol* value = labels.find(key);
+    if (value == nullptr || *value != wanted) return false;
+  }
+  return !rules.affinity || kubeapi::matches(*rules.affinity, labels, name);
+}
+
+bool toleratesNode(const kubeapi::MemberNodeRules& rules, const kubeapi::Node& node) {
+  return std::ranges::all_of(node.taints, [&](const kubeapi::Taint& taint) {
+    return taint.effect == kubeapi::TaintEffect::kPreferNoSchedule ||
+           conventions::isTemporary(taint) || kubeapi::tolerates(rules.tolerations, taint);
+  });
+}
+
+int countUsableDomains(const DomainCounts::Nodes& nodes, const kubeapi::MemberNodeRules& rules,
+                       const base::Symbol& topology_key) {
+  std::unordered_set<base::Symbol> all;
+  std::unordered_set<base::Symbol> usable;
+  const kubeapi::Node* launched = nullptr;
+  for (const auto& node : nodes) {
+    const base::Symbol* domain = node->meta.labels.find(topology_key);
+    if (domain == nullptr) continue;
+    all.insert(*domain);
+    if (!selectsNode(rules, node->meta.labels, node->meta.name) || !toleratesNode(rules, *node))
+      continue;
+    usable.insert(*domain);
+    if (conventions::isOfKarpenter(*node)) launched = node.get();
+  }
+  // A NodePool may have no node yet in a zone that it can use. The operator does not read
+  // NodePools, so it assumes that Karpenter can launch the same node in every zone of the cluster.
+  if (launched != nullptr && topology_key.view() == "topology.kubernetes.io/zone") {
+    kubeapi::Labels labels = launched->meta.labels;
+    for (const base::Symbol& zone : all) {
+      labels.set(topology_key, zone);
+      if (selectsNode(rules, labels, {})) usable.insert(zone);
+    }
+  }
+  return static_cast<int>(usable.size());
+}
+
+struct CountedDomains {
+  kubeapi::MemberNodeRules rules;
+  base::Symbol topology_key;
+  int count = 0;
+};
+
+}  // namespace
+
+// Most shards of a group have the same rules, so the nodes are visited once for all of them.
+statefulgroup::UsableDomains usableDomainsOf(std::function<DomainCounts::Nodes()> nodes) {
+  return [nodes = std::move(nodes), counted = std::vector<CountedDomains>()](
+             const kubeapi::MemberPod& pod, const base::Symbol& topology_key) mutable {
+    for (const CountedDomains& known : counted) {
+      if (known.topology_key == topology_key && known.rules == pod.node_rules) return known.count;
+    }
+    // The pod's own domain counts, even if its node has got a taint since.
+    const int count = std::max(countUsableDomains(nodes(), pod.node_rules, topology_key), 1);
+    counted.push_back({pod.node_rules, topology_key, count});
+    return count;
+  };
+}
+
+}  // namespace stowage::operator_cmd
