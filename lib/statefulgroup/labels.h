@@ -43,6 +43,8 @@ inline constexpr std::string_view kAnswerAnnotation = "stowage.dev/answer";
 // its start. The first is also set on one of its claims, which outlives the pod. If the same pod
 // joins again, its value is runOf().
 inline constexpr std::string_view kJoinedAnnotation = "stowage.dev/joined";
+// The value of kJoinedAnnotation if the member was told that its shard is being removed.
+inline constexpr std::string_view kJoinedDuringRemoval = "during-removal";
 inline constexpr std::string_view kCaughtUpAnnotation = "stowage.dev/caught-up";
 // Identifies the run of the containers that has caught up (runOf() in plan/member.h). If it is
 // absent, the current run is meant. When the member falls out of sync, kFellBehindMark and a time
@@ -59,6 +61,9 @@ inline constexpr std::string_view kSwitchoverAnnotation = "stowage.dev/switchove
 inline constexpr std::string_view kSwitchoverToAnnotation = "stowage.dev/switchover-to";
 // The pod's shard has been asked to prepare for its removal. The value is the operation id.
 inline constexpr std::string_view kShardRemovalAnnotation = "stowage.dev/shard-removal";
+// The last hook that the operator has started in this pod and that may still be running
+// (plan/hook_record.h).
+inline constexpr std::string_view kLastHookAnnotation = "stowage.dev/last-hook";
 // The problem that the member's agent reports (kubeapi/stowage/member_problem.h).
 inline constexpr std::string_view kProblemAnnotation = "stowage.dev/problem";
 // The ordinals in the pod's shard whose claims may hold restored data, separated by spaces.

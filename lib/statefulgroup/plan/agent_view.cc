@@ -81,6 +81,24 @@ void markDeposedAsBehind(ShardView& shard, const Spec& spec, WallTime now) {
   }
 }
 
+// The hooks may have taken the pod's shard out of its cluster, or never have added it.
+bool wasBeingRemoved(const MemberPod& pod) {
+  const Symbol* joined = pod.meta.annotations.find(kJoinedAnnotation);
+  return pod.meta.annotations.find(kShardRemovalAnnotation) != nullptr ||
+         (joined != nullptr && joined->view() == kJoinedDuringRemoval);
+}
+
+// Both time limits ensure that a removal cannot block a drain forever.
+bool cannotHandOver(const Member& member, const Spec& spec, WallTime now) {
+  const std::optional<HookRecord>& hook = member.agent.last_hook;
+  if (!hook || !hook->blocks_switchover || !claimsToLead(member, spec) ||
+      spec.switchover.mode == kubeapi::group::HookMode::kNone)
+    return false;
+  const auto drain_limit = std::chrono::seconds(spec.membership.timeout_seconds);
+  if (isSwitchingOver(member) && member.agent.switchover->start <= now - drain_limit) return false;
+  return hook->start > now - hookTimeoutOf(*member.pod, hook->verb);
+}
+
 bool observes(const Spec& spec, const Symbol& role) {
   return std::any_of(spec.roles.begin(), spec.roles.end(), [&](const auto& known) {
     return known.name == role && known.quorum == RoleQuorum::kObserves;
@@ -131,10 +149,12 @@ void observeAgent(Member& member, const Observed& observed) {
       hasSyncCheck(spec))
     member.agent.problem = kubeapi::hooks::problemIn(problem->view());
   fillRole(member, pod, observed);
-  // The shard is wanted again after agent.removeShard may have taken it out of its cluster.
-  if (isAnnotated(member, kShardRemovalAnnotation) &&
-      member.replica.shard < observed.desiredShards())
-    member.agent.joined = false;
+  member.agent.last_hook = hookRecordOf(pod);
+  if (member.replica.shard < observed.desiredShards()) {
+    if (wasBeingRemoved(pod)) member.agent.joined = false;
+    // After a revert, the budget is raised anyway until the members have joined again.
+    if (member.agent.last_hook) member.agent.last_hook->blocks_switchover = false;
+  }
   if (observes(spec, member.agent.role.role)) {
     if (member.voter && hasRestartedSinceJoin(pod)) member.agent.joined = false;
     member.voter = false;
@@ -145,6 +165,8 @@ void judgeAgents(ShardView& shard, const Spec& spec, WallTime now) {
   findMembersBehind(shard, spec);
   judgeRoles(shard, spec);
   markDeposedAsBehind(shard, spec, now);
+  for (Member& member : shard.members)
+    member.agent.cannot_hand_over = cannotHandOver(member, spec, now);
 }
 
 }  // namespace stowage::statefulgroup

@@ -4,6 +4,7 @@
 
 #include "kubeapi/selectors.h"
 #include "statefulgroup/plan/ownership.h"
+#include "statefulgroup/plan/roles.h"
 #include "statefulgroup/quorum.h"
 
 namespace stowage::statefulgroup {
@@ -45,6 +46,18 @@ std::optional<int> budgetWith(const Spec& spec, const ShardView& shard, int behi
   return std::max(*steady + reserved, std::min(raised, std::max(size.members, size.pods)));
 }
 
+// A budget cannot single out the leader, so it lets a drain of another member pass.
+bool protectsBusyLeader(const ShardView& shard) {
+  const auto leader = std::ranges::find_if(shard.members, [](const Member& member) {
+    return member.agent.cannot_hand_over && isReady(member);
+  });
+  return leader != shard.members.end() && candidateFor(shard, leader->replica) != nullptr &&
+         (leader->node.isDraining() ||
+          std::ranges::none_of(shard.members, [](const Member& member) {
+            return hasUndeletedPod(member) && member.node.isDraining();
+          }));
+}
+
 void setWanted(const Spec& spec, const ShardView& shard, ObservedBudget& budget) {
   budget.policy = spec.disruption.unhealthy_eviction;
   if (!shard.wanted) return;
@@ -66,6 +79,10 @@ void setWanted(const Spec& spec, const ShardView& shard, ObservedBudget& budget)
   if (spec.run_policy == RunPolicy::kHibernated) {
     // Keep the budget until the last pod is gone, because the user may wake the group before then.
     if (shard.countPods() == 0) budget.wanted = 0;
+    return;
+  }
+  if (healthy > *budget.wanted && protectsBusyLeader(shard)) {
+    budget.wanted = healthy;
     return;
   }
   // A drain could evict the next member between the moment at which a pod gets ready and the

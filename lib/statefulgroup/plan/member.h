@@ -12,6 +12,7 @@
 #include "kubeapi/stowage/member_problem.h"
 #include "statefulgroup/names.h"
 #include "statefulgroup/observed.h"
+#include "statefulgroup/plan/hook_record.h"
 #include "statefulgroup/plan/in_place_progress.h"
 #include "statefulgroup/plan/operation.h"
 #include "statefulgroup/plan/switchover_record.h"
@@ -105,6 +106,9 @@ struct MemberAgent {
   // No agent of the shard can be reached, so this ready pod keeps its role label.
   bool keeps_label = false;
   std::optional<SwitchoverRecord> switchover;
+  std::optional<HookRecord> last_hook;
+  // The member leads, and its agent cannot switch over until removeShard has ended.
+  bool cannot_hand_over = false;
   bool joined = false;     // it has answered `join`
   bool caught_up = false;  // it has answered `post-restart` for this run of the containers
   // The member is wanted, has an agent, and has not joined or caught up as the spec asks. Its pod

@@ -17,14 +17,6 @@ bool isMarkedForRemoval(const kubeapi::MemberPodPtr& pod) {
   return pod != nullptr && pod->meta.annotations.find(kShardRemovalAnnotation) != nullptr;
 }
 
-// All shards of a new group are established, and so are those that an older operator has listed.
-int previouslyEstablished(const Observed& observed) {
-  const kubeapi::group::Status& status = observed.group->status;
-  const int known = status.established_shards > 0 ? status.established_shards
-                                                  : static_cast<int>(status.shards.size());
-  return known > 0 ? std::min(known, observed.desiredShards()) : observed.desiredShards();
-}
-
 // An update that cannot begin, or that has halted, may wait for ever and so does not count.
 bool isRolloutMoving(const ObservedGroup& view, const GroupPlan& plan) {
   if (view.at_rest || !plan.halted.empty()) return false;
@@ -66,6 +58,15 @@ void includeUnreleasedShards(Observed& observed) {
   active = std::min(active, kMaxShards);
   observed.unreleased_shards = active - group.spec.shards;
   observed.group = withAtLeastShards(observed.group, active);
+}
+
+// All shards of a new group are established, and so are those that an older operator has listed.
+int previouslyEstablished(const Observed& observed) {
+  const kubeapi::StatefulGroup& group = *observed.group;
+  const int known = group.status.established_shards > 0
+                        ? group.status.established_shards
+                        : static_cast<int>(group.status.shards.size());
+  return known > 0 ? std::min(known, observed.desiredShards()) : observed.desiredShards();
 }
 
 bool isNewShard(const Observed& observed, int shard) {

@@ -18,6 +18,8 @@ kubeapi::StatefulGroupPtr withAtLeastShards(kubeapi::StatefulGroupPtr group, int
 // Adds the unreleased shards to observed.group, and sets observed.unreleased_shards.
 void includeUnreleasedShards(Observed& observed);
 
+// Returns the number of shards that are neither new nor being removed.
+int previouslyEstablished(const Observed& observed);
 // Returns whether the shard was added to an existing group, and has not been complete yet.
 bool isNewShard(const Observed& observed, int shard);
 // Returns the next value of status.establishedShards.

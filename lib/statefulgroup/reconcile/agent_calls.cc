@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "statefulgroup/json_value.h"
@@ -23,7 +24,6 @@ constexpr base::Duration kSlow = std::chrono::seconds(1);
 // By then the agents that are asked first have answered or reached their timeout.
 constexpr base::Duration kUntilOthersAnswered = std::chrono::seconds(2);
 
-// spec.agent may have only one hook of a pair, such as leave without join.
 bool isHookOmitted(HookVerb verb, const kubeapi::group::Agent& agent) {
   switch (verb) {
     case HookVerb::kSwitchover:
@@ -94,15 +94,25 @@ kubeapi::hooks::Request AgentCalls::factsFor(const Question& question) const {
   if (shard == nullptr) return {};
   kubeapi::hooks::Request facts = shardFacts(context_.group, *shard, *replica, question.verb);
   addGroupFacts(context_.observed, shards_, shard->index, facts);
+  facts.cancelled = question.cancelled;
+  // An agent before version 0.5.0 starts a failed hook again. If the hook has refused to leave so
+  // few shards, it must refuse again.
+  if (question.cancelled && question.verb == HookVerb::kRemoveShard) {
+    facts.desired_shards = std::min(facts.desired_shards, shard->index);
+    facts.new_shard = false;
+  }
   if (question.candidate != nullptr) facts.candidate = question.candidate->pod->meta.name.str();
   return facts;
 }
 
+bool AgentCalls::isOmitted(const Question& question) const {
+  return question.http && question.http->of_agent &&
+         isHookOmitted(question.verb, *context_.group.spec.agent);
+}
+
 HookAnswer AgentCalls::ask(const Question& question) {
-  if (question.mode == HookMode::kNone) return {};
-  if (question.http && question.http->of_agent &&
-      isHookOmitted(question.verb, *context_.group.spec.agent))
-    return {};
+  // A hook may still be running after the user has removed it from the spec.
+  if (question.mode == HookMode::kNone || (isOmitted(question) && !question.cancelled)) return {};
   if (question.mode == HookMode::kHttp && !may_ask_)
     return {HookAnswer::Kind::kNotAsked, "the operator waits for other agents of the group first"};
   HookAnswer answer;

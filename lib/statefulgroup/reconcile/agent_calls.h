@@ -28,6 +28,7 @@ class AgentCalls {
     std::string id;
     bool leaving = false;
     const Member* candidate = nullptr;  // overrides the best successor of a leader
+    bool cancelled = false;             // The call only asks whether an earlier one has ended.
   };
   struct Timeout {
     std::int32_t seconds = 0;
@@ -53,6 +54,8 @@ class AgentCalls {
   [[nodiscard]] bool isOutOfTime() const { return waited_ >= kMaxWait; }
   [[nodiscard]] base::Duration waited() const { return waited_; }
 
+  // Returns whether spec.agent has only the other hook of a pair, such as `leave` without `join`.
+  [[nodiscard]] bool isOmitted(const Question& question) const;
   // A hook that the spec does not have succeeds without a call.
   HookAnswer ask(const Question& question);
   // Handles a hook that has not succeeded. Returns kDenied until the timeout. After that, it

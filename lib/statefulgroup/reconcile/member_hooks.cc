@@ -132,7 +132,7 @@ ActionResult MemberHooks::leave(const Disruption& disruption, const Member& memb
       asked->view() == fmt::format("{} {}", text(HookVerb::kJoin), stayId(disruption.operation)))
     return stay(disruption, member);
   const auto askOf = [&](const kubeapi::MemberPod& agent) {
-    return calls_.ask({HookVerb::kLeave, membership.mode, membership.http, agent, disruption.pod,
+    return order_.ask({HookVerb::kLeave, membership.mode, membership.http, agent, disruption.pod,
                        disruption.operation.id});
   };
   const bool by_peer = peer != nullptr && (!available || member.agent.missing);
@@ -162,7 +162,7 @@ ActionResult MemberHooks::stay(const Disruption& disruption, const Member& membe
   const auto& membership = context_.group.spec.membership;
   const std::string id = stayId(disruption.operation);
   const HookAnswer answer =
-      calls_.ask({HookVerb::kJoin, membership.mode, membership.http, *member.pod, *member.pod, id});
+      order_.ask({HookVerb::kJoin, membership.mode, membership.http, *member.pod, *member.pod, id});
   if (answer.kind != HookAnswer::Kind::kDone)
     return calls_.judgeRefusal(HookVerb::kJoin, *member.pod, id, answer,
                                {membership.timeout_seconds, HookFailure::kBlock});
@@ -223,11 +223,14 @@ ActionResult MemberHooks::afterStart(Replica replica, const kubeapi::MemberPod& 
   if (const Symbol* removal = pod.meta.annotations.find(kShardRemovalAnnotation);
       join && removal != nullptr)
     id += "/" + removal->str();
+  // The hook may do nothing in a shard that is being removed, so that success must not count later.
+  if (join && replica.shard >= context_.observed.desiredShards())
+    id += fmt::format("/{}", kJoinedDuringRemoval);
   const auto& membership = context_.group.spec.membership;
   const Member* member = calls_.find(replica).member;
   HookAnswer answer;
   if (join) {
-    answer = calls_.ask({verb, membership.mode, membership.http, pod, pod, id});
+    answer = order_.ask({verb, membership.mode, membership.http, pod, pod, id});
   } else if (member != nullptr && member->agent.deposed && member->agent.role_reported &&
              hasSyncCheck(context_.group.spec)) {
     // Its agent would confirm that it is in sync with itself.

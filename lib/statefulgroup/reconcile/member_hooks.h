@@ -3,6 +3,7 @@
 #pragma once
 
 #include "statefulgroup/plan/actions.h"
+#include "statefulgroup/reconcile/hook_order.h"
 #include "statefulgroup/reconcile/switchovers.h"
 
 namespace stowage::statefulgroup {
@@ -21,9 +22,13 @@ struct Disruption {
 class MemberHooks {
  public:
   // All arguments must outlive this object.
-  MemberHooks(const GroupContext& context, AgentCalls& calls, SyncCheck& sync_check,
-              Switchovers& switchovers)
-      : context_(context), calls_(calls), sync_check_(sync_check), switchovers_(switchovers) {}
+  MemberHooks(const GroupContext& context, AgentCalls& calls, HookOrder& order,
+              SyncCheck& sync_check, Switchovers& switchovers)
+      : context_(context),
+        calls_(calls),
+        order_(order),
+        sync_check_(sync_check),
+        switchovers_(switchovers) {}
 
   // Succeeds when the member may be stopped. It runs the health gate, the sync check of the other
   // members, the switchover, and for a permanent removal `leave`.
@@ -52,6 +57,7 @@ class MemberHooks {
 
   const GroupContext& context_;
   AgentCalls& calls_;
+  HookOrder& order_;
   SyncCheck& sync_check_;
   Switchovers& switchovers_;
 };

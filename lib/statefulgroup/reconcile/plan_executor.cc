@@ -56,7 +56,8 @@ PlanExecutor::PlanExecutor(const GroupContext& context, const ObservedGroup& gro
       calls_(context, group.shards),
       sync_check_(context, calls_),
       switchovers_(context, calls_, sync_check_),
-      hooks_(context, calls_, sync_check_, switchovers_),
+      order_(context, calls_),
+      hooks_(context, calls_, order_, sync_check_, switchovers_),
       claim_rights_(context.group, context.writes),
       action_context_{context, group.targets, history, hooks_, switchovers_, claim_rights_} {
   report_.errors.resize(group.shards.size());
@@ -91,7 +92,7 @@ void PlanExecutor::run(const GroupPlan& plan) {
     states.resetFirstShard(group_uid);
   }
   if (plan.mode != GroupMode::kRunning || stop_.stop_requested()) return;
-  report_.shard_removal = releaseLastShard(context_, group_, plan, calls_, result_);
+  report_.shard_removal = releaseLastShard(context_, group_, plan, calls_, order_, result_);
   if (const auto next = sync_check_.checkSync()) result_.requeueAfter(*next);
 }
 

@@ -33,11 +33,11 @@ bool mayHoldData(const Member& member, const kubeapi::StatefulGroup& group) {
 // The hook may cost a member its role or its readiness. The member in which it is running is
 // therefore asked again, so that it does not start a second time in another one.
 const Member* memberToAsk(const ShardView& shard, const kubeapi::group::Spec& spec,
-                          std::string_view running_in) {
+                          const HookOrder& order) {
   const Member* leader = leaderOf(shard, spec);
   const auto rank = [&](const Member& member) {
-    return std::tuple(member.pod->meta.uid.view() == running_in, &member == leader, member.inSync(),
-                      member.available());
+    return std::tuple(order.isCalledIn(member, HookVerb::kRemoveShard), &member == leader,
+                      member.inSync(), member.available());
   };
   const Member* best = nullptr;
   for (const Member& member : shard.members) {
@@ -67,11 +67,9 @@ HookAnswer markForRemoval(const GroupContext& context, const ShardView& shard,
 }
 
 HookAnswer askShard(const GroupContext& context, const ShardView& shard, const std::string& id,
-                    AgentCalls& calls) {
+                    AgentCalls& calls, HookOrder& order) {
   const kubeapi::StatefulGroup& group = context.group;
-  HookStates& states = context.ports.hook_states;
-  const std::string running_key = fmt::format("removing {}/{}", group.meta.uid.view(), shard.index);
-  const Member* member = memberToAsk(shard, group.spec, states.lastAnswer(running_key));
+  const Member* member = memberToAsk(shard, group.spec, order);
   if (member == nullptr)
     return {HookAnswer::Kind::kFailed, "none of its members runs an agent that could be asked"};
   if (HookAnswer marked = markForRemoval(context, shard, id);
@@ -82,12 +80,7 @@ HookAnswer askShard(const GroupContext& context, const ShardView& shard, const s
   const kubeapi::MemberPod& pod = *member->pod;
   calls.beginMember();
   HookAnswer answer =
-      calls.ask({HookVerb::kRemoveShard, kubeapi::group::HookMode::kHttp, http, pod, pod, id});
-  if (answer.kind == HookAnswer::Kind::kRefused) {
-    states.end(running_key);
-  } else if (answer.kind == HookAnswer::Kind::kWorking) {
-    states.setLastAnswer(running_key, pod.meta.uid.str());
-  }
+      order.ask({HookVerb::kRemoveShard, kubeapi::group::HookMode::kHttp, http, pod, pod, id});
   if (answer.unknown_hook)
     answer.message = fmt::format(
         "its agent is too old for this hook; to update it: kubectl stowage restart {} -n {}",
@@ -99,7 +92,8 @@ HookAnswer askShard(const GroupContext& context, const ShardView& shard, const s
 }  // namespace
 
 ShardRemoval releaseLastShard(const GroupContext& context, const ObservedGroup& view,
-                              const GroupPlan& plan, AgentCalls& calls, ResultBuilder& result) {
+                              const GroupPlan& plan, AgentCalls& calls, HookOrder& order,
+                              ResultBuilder& result) {
   if (context.observed.unreleased_shards == 0) return {};
   const kubeapi::StatefulGroup& group = context.group;
   const ShardView& shard = view.shards.at(group.spec.shards - 1);
@@ -111,8 +105,13 @@ ShardRemoval releaseLastShard(const GroupContext& context, const ObservedGroup& 
                            [&](const Member& member) { return mayHoldData(member, group); })) {
     // A scale-out whose pods never started can be undone, although no agent can be asked.
     answer = markForRemoval(context, shard, id);
+  } else if (group.status.established_shards == 0 ||
+             group.status.established_shards > shard.index) {
+    // If the user reverts the removal, only the status tells that the shard must join as a new one.
+    result.requeueAfter(kRequeueSoon);
+    return {};
   } else if (answer.message.empty()) {
-    answer = askShard(context, shard, id, calls);
+    answer = askShard(context, shard, id, calls, order);
   }
   if (answer.kind == HookAnswer::Kind::kDone) {
     context.normalEvent("ShardReleased", "RemovingShard", {},

@@ -2,13 +2,14 @@
 // effect when it is written to status.activeShards, so the call is repeated after a crash.
 #pragma once
 
-#include "statefulgroup/reconcile/agent_calls.h"
+#include "statefulgroup/reconcile/hook_order.h"
 #include "statefulgroup/reconcile/result_builder.h"
 #include "statefulgroup/status/group_status.h"
 
 namespace stowage::statefulgroup {
 
 ShardRemoval releaseLastShard(const GroupContext& context, const ObservedGroup& view,
-                              const GroupPlan& plan, AgentCalls& calls, ResultBuilder& result);
+                              const GroupPlan& plan, AgentCalls& calls, HookOrder& order,
+                              ResultBuilder& result);
 
 }  // namespace stowage::statefulgroup

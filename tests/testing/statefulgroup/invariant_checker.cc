@@ -145,6 +145,7 @@ void InvariantChecker::judge(const std::string& verb, const SimulatedCluster::Ke
     if (!beside_another_) violated("I4 " + verb + " without a group");
     return;
   }
+  noteUnwantedShards(*group);
   const Json* target = before.find(object.first, object.second);
   const auto seen = caches_.objects().find({Resource::kGroups, group_});
   const auto is = [&](const char* place, const std::string& value) {
@@ -310,6 +311,19 @@ void InvariantChecker::judgeLabel(const std::string& pod, const Json& patch,
   }
 }
 
+// A shard is added when a spec wants it and an earlier one did not. The operator may still see the
+// earlier one in its caches.
+void InvariantChecker::noteUnwantedShards(const Json& group) {
+  constexpr int kMostShards = 16;
+  const std::string uid = textAt(group, "/metadata/uid");
+  if (std::exchange(group_uid_, uid) != uid) awaiting_first_leader_.clear();
+  int wanted = group["spec"]["shards"].get<int>();
+  if (const auto seen = caches_.objects().find({Resource::kGroups, group_});
+      seen != caches_.objects().end())
+    wanted = std::min(wanted, seen->second["spec"]["shards"].get<int>());
+  for (int shard = wanted; shard < kMostShards; ++shard) awaiting_first_leader_.insert(shard);
+}
+
 // I15, as clients see it: by the labels of ready pods.
 void InvariantChecker::judgeLeaders(const SimulatedCluster& cluster, const Json& group) {
   if (group["spec"]["consensus"]["type"] == "None") return;
@@ -328,9 +342,8 @@ void InvariantChecker::judgeLeaders(const SimulatedCluster& cluster, const Json&
       led = led || (leads && readyCondition(other));
       switches = switches || !noteOn(other, "stowage.dev/switchover").empty();
     }
-    // An added shard may still wait for its first leader.
-    const int established = group.value("/status/establishedShards"_json_pointer, 0);
-    const bool is_added = established > 0 && std::stoi(shard) >= established;
+    if (led) awaiting_first_leader_.erase(std::stoi(shard));
+    const bool is_added = awaiting_first_leader_.contains(std::stoi(shard));
     if (!led && (isTrue(group, "Ready") || (isTrue(group, "Available") && !switches && !is_added)))
       violated("I15 shard " + shard + " has no leader, and the status does not say so");
   }

@@ -5,6 +5,7 @@
 // Ownership: the caches outlive it.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,7 @@ class InvariantChecker {
   void judgeEviction(const std::string& pod, const SimulatedCluster& before,
                      const std::vector<ShardPod>& pods);
   void judgeLabel(const std::string& pod, const Json& patch, const SimulatedCluster& before);
+  void noteUnwantedShards(const Json& group);
   void judgeLeaders(const SimulatedCluster& cluster, const Json& group);
   [[nodiscard]] bool isBehind(const std::string& pod, const SimulatedCluster& cluster,
                               const Json& spec) const;
@@ -62,6 +64,9 @@ class InvariantChecker {
   const SimulatedView& caches_;
   std::string group_;
   bool beside_another_ = false;
+  std::string group_uid_;
+  // The shards that were added to this group, or may be added, and have had no leader since.
+  std::set<int> awaiting_first_leader_;
   std::vector<std::string> violations_;
 };
 

@@ -57,9 +57,12 @@ ActionResult execute(const AskMember& action, const std::string& /*reason*/,
   if (join) {
     if (action.pod->meta.annotations.find(kJoinedAnnotation) != nullptr)
       annotations[std::string(kJoinedAnnotation)] = runOf(*action.pod);
-    if (action.pod->meta.annotations.find(kShardRemovalAnnotation) != nullptr &&
-        action.replica.shard < context.observed.desiredShards())
+    if (action.replica.shard >= context.observed.desiredShards()) {
+      annotations[std::string(kJoinedAnnotation)] = kJoinedDuringRemoval;
+    } else if (action.pod->meta.annotations.find(kShardRemovalAnnotation) != nullptr) {
       annotations[std::string(kShardRemovalAnnotation)] = nullptr;
+    }
+    annotations[std::string(kLastHookAnnotation)] = nullptr;
     if (ActionResult marked = markClaimAsJoined(context, action.replica); !marked.done())
       return marked;
   } else {

@@ -11,6 +11,7 @@
 #include <set>
 #include <utility>
 
+#include "testing/statefulgroup/end_state.h"
 #include "testing/statefulgroup/group_harness.h"
 #include "testing/statefulgroup/simulated_objects.h"
 #include "unit/statefulgroup/reconcile/random_spec.h"
@@ -242,6 +243,7 @@ RC_GTEST_PROP(ReconcilerLives, InvariantsHoldAndTheEndIsWhatTheSpecWants, ()) {
   RC_ASSERT(life.checker.violations() == std::vector<std::string>());
   const bool ready = life.condition("Ready") == "True/AllReady";
   RC_ASSERT((ready ? std::string() : life.status().dump()) == "");
+  RC_ASSERT(differenceFromSpec(life.cluster) == "");
   const int writes = life.cluster.writes();
   life.restart();
   life.pass();

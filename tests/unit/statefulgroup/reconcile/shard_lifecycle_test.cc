@@ -160,6 +160,7 @@ TEST_F(ShardLifecycle, OnlyShardsThatAreAddedLaterAreNew) {
 TEST_F(ShardLifecycle, AfterACancelledRemovalTheMembersJoinAgain) {
   refuseToShrink();
   const std::string first_join = calls_[HookVerb::kJoin].back().operation_id;
+  clock.advance(std::chrono::seconds(5));  // The removal keeps its turn for that long.
   scaleTo(2);
   EXPECT_NE(calls_[HookVerb::kJoin].back().operation_id, first_join);
   EXPECT_THAT(joinedAsNew(), ElementsAre("db-1-0", "db-1-1", "db-1-2"));
@@ -184,6 +185,20 @@ TEST_F(ShardLifecycle, WithoutTheHookNoMemberIsAskedAndTheClaimsStay) {
   EXPECT_THAT(hooks.asked, IsEmpty());
   EXPECT_THAT(pods(), SizeIs(3));
   EXPECT_THAT(claims(), SizeIs(6));
+}
+
+// The Deployment Safeguards of AKS refuse a Service whose selector another one already has.
+TEST_F(ShardLifecycle, NoTwoServicesHaveTheSameSelector) {
+  more_["services"] = {{"ports", {{{"name", "db"}, {"port", 5432}}}},
+                       {"group", {{"policy", "Create"}}},
+                       {"perReplica", {{"policy", "Create"}}},
+                       {"client", {{"policy", "Create"}, {"roles", {"leader"}}}}};
+  scaleTo(2);
+  std::set<std::string> selectors;
+  for (const std::string& name : cluster.names(Resource::kServices))
+    selectors.insert((*cluster.find(Resource::kServices, name))["spec"]["selector"].dump());
+  EXPECT_THAT(cluster.names(Resource::kServices), SizeIs(13));
+  EXPECT_THAT(selectors, SizeIs(13));
 }
 
 TEST_F(ShardLifecycle, TheGroupServiceSelectsAllShards) {

@@ -1,0 +1,75 @@
+// SimulatedAgents answers the operator as the stowage-agent of each pod does, with hooks that take
+// time. It also models the system that the hooks change: which members and shards belong to it.
+// Whenever a hook starts, it checks guarantee I17: no opposite hook is running. Not thread safe.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "testing/statefulgroup/simulated_cluster.h"
+
+namespace stowage::testing {
+
+class SimulatedAgents {
+ public:
+  struct Outcome {
+    base::Duration takes{};
+    bool succeeds = true;
+  };
+
+  // Both arguments must outlive this object.
+  SimulatedAgents(const SimulatedCluster& cluster, const base::Clock& clock)
+      : cluster_(cluster), clock_(clock) {}
+
+  // Answers `join`, `leave` and `removeShard`.
+  statefulgroup::HookAnswer ask(const statefulgroup::HookRequest& request);
+  // Returns whether the pod's agent makes a switchover wait for another hook.
+  [[nodiscard]] bool delaysSwitchover(const kubeapi::MemberPod& pod);
+  // Finishes the hooks whose time is over, and forgets those whose containers have stopped.
+  void update();
+
+  // Decides how a hook that starts now will end. By default it succeeds at once.
+  std::function<Outcome(const statefulgroup::HookRequest&)> outcome;
+  // The agents of version 0.4.0 ignore `cancelled`, and run a switchover only after other hooks.
+  bool of_version_0_4 = false;
+
+  std::vector<std::string> started;  // For example "join db-1-0".
+  std::vector<std::string> violations;
+  // The members that have joined and not left, by pod name.
+  std::set<std::string> members;
+  // The shards in which removeShard has started, and that no member has brought back since.
+  std::set<int> emptied_shards;
+
+ private:
+  struct Run {
+    statefulgroup::HookVerb verb{};
+    std::string pod;
+    std::string subject;
+    std::string key;
+    std::string containers;  // A restart of the containers changes this text.
+    bool adds_shard = false;
+    bool in_wanted_shard = false;
+    bool succeeds = true;
+    base::SteadyTime ends{};
+  };
+  struct Agent {
+    std::optional<Run> running;
+    std::optional<Run> failed;  // It is kept until a call has taken the result.
+    std::set<std::string> finished;
+  };
+
+  void start(Agent& agent, const statefulgroup::HookRequest& request, const std::string& key);
+  void finish(Agent& agent);
+  static bool areOpposite(const Run& first, const Run& second);
+
+  const SimulatedCluster& cluster_;
+  const base::Clock& clock_;
+  std::map<std::string, Agent> agents_;  // By the UID of the pod.
+};
+
+}  // namespace stowage::testing

@@ -1,0 +1,186 @@
+// Edits that are reverted, and drains that begin, while a long hook of stowage-agent is running.
+// Each test runs with the current agent and with that of version 0.4.0.
+#include <gmock/gmock.h>
+
+#include "testing/statefulgroup/end_state.h"
+#include "unit/statefulgroup/reconcile/agents_fixture.h"
+
+namespace stowage::testing {
+namespace {
+
+using statefulgroup::HookRequest;
+using statefulgroup::HookVerb;
+using statefulgroup::ObservedNode;
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+
+class HookOrdering : public ::testing::TestWithParam<bool>, protected GroupWithAgents {
+ protected:
+  HookOrdering() {
+    agents.of_version_0_4 = GetParam();
+    agents.outcome = [this](const HookRequest& request) { return outcomes_[request.verb]; };
+    change("shards", 2);
+    agents.started.clear();
+  }
+  void TearDown() override { EXPECT_THAT(agents.violations, IsEmpty()); }
+
+  void change(const char* field, int value, int seconds = 10) {
+    spec[field] = value;
+    apply();
+    runFor(seconds);
+  }
+  void take(HookVerb verb, int seconds, bool succeeds = true) {
+    outcomes_[verb] = {std::chrono::seconds(seconds), succeeds};
+  }
+  // The hook starts in the leader, db-1-0.
+  void beginRemoval(int seconds) {
+    take(HookVerb::kRemoveShard, seconds);
+    change("shards", 1);
+    ASSERT_THAT(std::exchange(agents.started, {}), ElementsAre("remove-shard db-1-0"));
+  }
+  // Retries the eviction as kubectl drain does. Returns the pod's role when it was evicted.
+  std::string drain(const std::string& pod, int patience) {
+    view.nodes["node-of-" + pod].unschedulable = true;
+    for (int waited = 0; waited <= patience; waited += 5) {
+      cluster.drain(pod);
+      if (cluster.isTerminating(pod)) return roleOf(pod);
+      runFor(5);
+    }
+    return "not evicted";
+  }
+
+ private:
+  std::map<HookVerb, SimulatedAgents::Outcome> outcomes_;
+};
+
+TEST_P(HookOrdering, MembersJoinAgainOnlyAfterTheRemovalHasEndedAlsoWithANewOperator) {
+  beginRemoval(100);
+  restart();
+  change("shards", 2, 60);
+  EXPECT_THAT(agents.started, IsEmpty());
+  EXPECT_THAT(status().dump(), HasSubstr("waiting for remove-shard in db-1-0 to end"));
+  runFor(60);
+  EXPECT_THAT(agents.started, ElementsAre("join db-1-0", "join db-1-1"));
+  EXPECT_THAT(agents.emptied_shards, IsEmpty());
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  EXPECT_EQ(condition("Ready"), "True/AllReady");
+}
+
+TEST_P(HookOrdering, ARemovalWaitsForTheJoinOfARevertedScaleOut) {
+  take(HookVerb::kJoin, 100);
+  change("shards", 3);
+  restart();
+  change("shards", 2, 60);
+  EXPECT_THAT(agents.started, ElementsAre("join db-2-0", "join db-2-1"));
+  take(HookVerb::kJoin, 0);
+  runFor(60);
+  EXPECT_THAT(agents.started, Contains("remove-shard db-2-0"));
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
+TEST_P(HookOrdering, ARevertKeepsAShardWhoseHookRefuses) {
+  take(HookVerb::kRemoveShard, 0, false);
+  change("shards", 1, 30);
+  agents.started.clear();
+  change("shards", 2);
+  EXPECT_THAT(agents.started, ElementsAre("join db-1-0", "join db-1-1"));
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  EXPECT_EQ(condition("Ready"), "True/AllReady");
+}
+
+TEST_P(HookOrdering, ACallThatTimedOutIsAwaitedUntilItsPodIsGone) {
+  calls_time_out = true;
+  beginRemoval(3000);
+  change("shards", 2, 60);
+  calls_time_out = false;
+  hanging = {"db-1-0"};
+  asAnotherClient([&] { cluster.remove({statefulgroup::Resource::kPods, "ns", "db-1-0"}, {}); });
+  runFor(30);
+  EXPECT_THAT(agents.started, IsEmpty());
+  hanging.clear();
+  runFor(10);
+  EXPECT_EQ(condition("Ready"), "True/AllReady");
+}
+
+TEST_P(HookOrdering, AHookOnAnUnreachableNodeIsAwaitedUntilItsTimeout) {
+  beginRemoval(3000);
+  view.nodes["node-of-db-1-0"] = {ObservedNode::State::kUnreachable, clock.wallNow(), {}};
+  clock.advance(std::chrono::seconds(2900));
+  change("shards", 2);
+  EXPECT_THAT(agents.started, IsEmpty());
+  clock.advance(std::chrono::seconds(700));
+  runFor(5);
+  EXPECT_THAT(agents.started, ElementsAre("join db-1-1"));
+}
+
+TEST_P(HookOrdering, MembersThatKeepFailingToJoinDoNotPreventTheRemoval) {
+  take(HookVerb::kJoin, 12, false);
+  unschedulable = {"db-2-1"};
+  change("shards", 3, 5);
+  unschedulable.clear();
+  change("shards", 3, 5);
+  change("shards", 2, 60);
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
+TEST_P(HookOrdering, ANewPodJoinsBetweenTheAttemptsOfARemovalThatKeepsFailing) {
+  take(HookVerb::kRemoveShard, 12, false);
+  change("shards", 1);
+  cluster.end("db-1-1", "Failed");
+  runFor(30);
+  EXPECT_THAT(agents.started, Contains("join db-1-1"));
+  EXPECT_EQ(status()["availableReplicas"], 4);
+}
+
+TEST_P(HookOrdering, AMemberOfAnotherShardJoinsDuringARemoval) {
+  beginRemoval(3000);
+  cluster.end("db-0-1", "Failed");
+  runFor(10);
+  EXPECT_THAT(agents.started, ElementsAre("join db-0-1"));
+}
+
+TEST_P(HookOrdering, APeerRemovesAMemberOnlyAfterItsJoinHasEnded) {
+  take(HookVerb::kJoin, 100);
+  unready = {"db-0-2", "db-1-2"};
+  change("replicas", 3);
+  change("replicas", 2, 60);
+  EXPECT_THAT(agents.started, Not(Contains("leave db-0-2")));
+  runFor(60);
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+  EXPECT_THAT(agents.members, Not(Contains("db-0-2")));
+}
+
+TEST_P(HookOrdering, ALeaderHandsOverBeforeItIsEvictedDuringARemoval) {
+  take(HookVerb::kRemoveShard, 100, false);
+  change("shards", 1);
+  hanging = {"db-1-0"};
+  drain("db-1-0", 120);
+  runFor(5);
+  EXPECT_TRUE(cluster.isTerminating("db-1-0"));
+  EXPECT_EQ(roleOf("db-1-1"), "leader");
+}
+
+TEST_P(HookOrdering, ARemovalDoesNotStartAgainWhileItRunsInATerminatingPod) {
+  beginRemoval(3000);
+  hanging = {"db-1-0"};
+  EXPECT_NE(drain("db-1-0", 320), "not evicted") << "the drain must not wait for the whole hook";
+  runFor(30);
+  EXPECT_THAT(agents.started, IsEmpty());
+  hanging.clear();
+  runFor(10);
+  EXPECT_THAT(agents.started, Contains("remove-shard db-1-1"));
+}
+
+TEST_P(HookOrdering, ARemovalDoesNotHoldUpTheDrainOfAFollower) {
+  beginRemoval(3000);
+  EXPECT_EQ(drain("db-1-1", 5), "follower");
+}
+
+INSTANTIATE_TEST_SUITE_P(Agents, HookOrdering, ::testing::Bool(),
+                         [](const auto& info) { return info.param ? "OfVersion04" : "Current"; });
+
+}  // namespace
+}  // namespace stowage::testing

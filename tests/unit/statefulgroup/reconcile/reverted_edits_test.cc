@@ -1,0 +1,196 @@
+// In these random lives, a user edits a group and reverts each edit at a random later step. Hooks
+// run for minutes or fail, calls time out, pods are lost, and the operator restarts with old
+// caches. Opposite hooks never overlap, and each life ends in the state that its last spec asks
+// for.
+#include <gmock/gmock.h>
+#include <rapidcheck/gtest.h>
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "testing/statefulgroup/end_state.h"
+#include "unit/statefulgroup/reconcile/agents_fixture.h"
+
+namespace stowage::testing {
+namespace {
+
+// rapidcheck would otherwise draw mostly small numbers in its first cases.
+int drawBelow(int limit) { return *rc::gen::resize(100, rc::gen::inRange(0, limit)); }
+
+class LifeWithReverts : public GroupWithAgents {
+ public:
+  LifeWithReverts() {
+    agents.of_version_0_4 = drawBelow(2) == 0;
+    spec["retainedClaimPolicy"] = "Reuse";
+    if (drawBelow(2) == 0) spec["persistentVolumeClaimRetentionPolicy"]["whenScaled"] = "Retain";
+    apply();
+    runFor(5);
+    agents.outcome = [](const statefulgroup::HookRequest&) {
+      const std::chrono::seconds takes(*rc::gen::resize(100, rc::gen::element(0, 3, 20, 120)));
+      return SimulatedAgents::Outcome{takes, drawBelow(4) > 0};
+    };
+  }
+
+  void step() {
+    ++step_;
+    revertDueEdits();
+    happen();
+    operate();
+    if (drawBelow(4) > 0) kubelet();
+    electLeaders();
+    clock.advance(std::chrono::seconds(drawBelow(8)));
+    agents.update();
+  }
+
+  // From now on nothing fails. Edits that have not been reverted yet stay.
+  void calmDown() {
+    agents.outcome = nullptr;
+    calls_time_out = false;
+    unready.clear();
+    view.nodes.clear();
+    clock.advance(std::chrono::seconds(120));
+    for (int round = 0; round < 40; ++round) {
+      runFor(5);
+      if (condition("Ready") == "True/AllReady" || condition("Hibernated") == "True/Hibernated")
+        return;
+      clock.advance(std::chrono::seconds(60));
+    }
+  }
+
+  // Returns how the system that the hooks manage differs from the group's pods.
+  [[nodiscard]] std::string differenceInSystem() const {
+    for (const std::string& pod : pods()) {
+      if (!agents.members.contains(pod)) return pod + " has not joined";
+      if (agents.emptied_shards.contains(std::stoi(pod.substr(3))))
+        return "the shard of " + pod + " was emptied, and has not been added again";
+    }
+    return {};
+  }
+
+  std::string story;
+
+ private:
+  struct Revert {
+    int step = 0;
+    Json value;
+  };
+
+  void set(const std::string& field, const Json& value) {
+    story += "; " + field + "=" + value.dump();
+    const Json::json_pointer path(field);
+    if (value.is_null()) {
+      spec[path.parent_pointer()].erase(path.back());
+    } else {
+      spec[path] = value;
+    }
+    apply();
+  }
+
+  // A second edit of the same field keeps the first value to return to.
+  void editAndRevertLater(const std::string& field, const Json& value) {
+    reverts_.try_emplace(
+        field, Revert{step_ + 1 + drawBelow(10), spec.value(Json::json_pointer(field), Json())});
+    set(field, value);
+  }
+
+  void revertDueEdits() {
+    std::erase_if(reverts_, [&](const auto& revert) {
+      if (revert.second.step > step_) return false;
+      set(revert.first, revert.second.value);
+      return true;
+    });
+  }
+
+  void edit() {
+    switch (drawBelow(9)) {
+      case 0:
+      case 1:
+        return editAndRevertLater("/replicas", 2 + drawBelow(2));
+      case 2:
+        return editAndRevertLater("/template/spec/containers/0/image", "example.test/db:2");
+      case 3:
+        return editAndRevertLater(
+            *rc::gen::element("/agent/join", "/agent/postRestart", "/agent/removeShard"),
+            {{"command", {"other"}}});
+      case 4:
+        return editAndRevertLater(
+            *rc::gen::element("/agent/leave", "/agent/removeShard", "/agent/switchover"), nullptr);
+      case 5:
+        return editAndRevertLater("/runPolicy", "Hibernated");
+      default:
+        return editAndRevertLater("/shards", 1 + drawBelow(3));
+    }
+  }
+
+  void happen() {
+    const std::vector<std::string> all = pods();
+    const std::string pod = all.empty() ? "" : all.at(drawBelow(static_cast<int>(all.size())));
+    switch (drawBelow(16)) {
+      case 0:
+        return restart();
+      case 1:
+        story += "; drain " + pod;
+        view.nodes["node-of-" + pod].unschedulable = true;
+        return cluster.drain(pod);
+      case 2:
+        story += "; fail " + pod;
+        return cluster.end(pod, "Failed");
+      case 3:
+        story += "; crash " + pod;
+        return cluster.crash(pod);
+      case 4:
+        unready = {pod};
+        return;
+      case 5:
+        unready.clear();
+        return view.nodes.clear();
+      case 6:
+        return clock.advance(std::chrono::seconds(30));
+      case 7:
+      case 8:
+      case 9:
+      case 10:
+        return edit();
+      default:
+        return;
+    }
+  }
+
+  void operate() {
+    calls_time_out = drawBelow(8) == 0;
+    if (drawBelow(8) == 0) cluster.crashAfter(drawBelow(5));
+    try {
+      drawBelow(6) > 0 ? pass() : passOnOldCaches();
+    } catch (const OperatorCrash&) {
+      restart();
+    }
+    cluster.crashAfter(std::nullopt);
+    for (const std::string& hook : std::exchange(agents.started, {})) story += "; " + hook;
+  }
+
+  int step_ = 0;
+  std::map<std::string, Revert> reverts_;  // By the JSON pointer of the field.
+};
+
+RC_GTEST_PROP(ReconcilerLives, RevertedEditsKeepHooksInOrderAndEndAtTheLastSpec, ()) {
+  LifeWithReverts life;
+  const auto check = [&](const std::string& fault) {
+    if (!fault.empty()) RC_FAIL(fault + ", after: " + life.story + "\n" + life.status().dump());
+  };
+  const auto check_invariants = [&] {
+    for (const std::string& violation : life.checker.violations()) check(violation);
+    for (const std::string& violation : life.agents.violations) check(violation);
+  };
+  for (int steps = 5 + drawBelow(30); steps > 0; --steps) {
+    life.step();
+    check_invariants();
+  }
+  life.calmDown();
+  check_invariants();
+  check(differenceFromSpec(life.cluster));
+  check(life.differenceInSystem());
+}
+
+}  // namespace
+}  // namespace stowage::testing
