@@ -24,7 +24,26 @@ data:
     # valkey-cli can hang if two shards move slots at once. After the timeout, the next call of the hook continues.
     move_slots() { timeout 30 valkey-cli --cluster "$@" --cluster-yes --cluster-use-atomic-slot-migration 2>&1 | tr -d '#' | sed -nE '$p;$!{/WARNING|ERR/p}'; }
 
+    # Records that this replica has all of its primary's data on its volume now.
+    note_sync() {
+      info=$(ask "$POD_IP" info replication persistence)
+      [[ $info == *master_link_status:up* && $info == *aof_rewrite_in_progress:0* && $info == *aof_rewrite_scheduled:0* ]] &&
+        echo "$(ids "$POD_IP" myself) $EPOCHSECONDS" > synced
+    }
+    # Valkey never promotes a replica that has not reached its primary since its start. This promotes it only if it was
+    # still in sync when another member last heard from the primary, so that an empty or stale replica loses no writes.
+    take_over_if_current() {
+      [[ -s synced ]] && has master_link_down_since_seconds:-1 || return 0
+      nodes=$(ask "$POD_IP" cluster nodes)
+      read -r id _ _ primary_id _ <<< "$(grep myself <<< "$nodes")"
+      read -r synced_id synced_at < synced
+      witness=$(sed -nE 's/^\S+ (\S+):[0-9]+@\S+ master .* connected .*/\1/p' <<< "$nodes" | shuf -n 1)
+      heard=$(ask "${witness:?}" cluster nodes | grep "^$primary_id .*,fail " | cut -d' ' -f6)
+      if [[ $id == "$synced_id" ]] && ((heard > 0 && heard / 1000 <= synced_at + 10)); then ask "$POD_IP" cluster failover force; fi
+    }
+
     start() {
+      while sleep 5; do note_sync || (take_over_if_current) || true; done &
       # Members remember each other's addresses, so they would stay apart after all pods have been recreated.
       while sleep 5; do
         ask "$POD_IP" cluster nodes | sed -nE 's/^\S+ (\S*):[0-9]+@[0-9]+,([^, ]+).*(fail|disconnected).*/\2 \1/p' | while read -r host old; do
@@ -78,7 +97,9 @@ data:
           fail "the volume is empty. Run: kubectl stowage replace $POD_NAME -n $STOWAGE_NAMESPACE"
         return
       fi
-      has 'role:master|master_link_status:up' || fail "the replica is not in sync"
+      has 'role:master|master_link_status:up' ||
+        fail "the replica is not in sync. If its primary is lost for good, run in $POD_NAME: valkey-cli -h $POD_IP cluster failover force"
+      note_sync || true
       has cluster_state:ok || echo "outage: some slots have no primary, or this member reaches too few primaries"
     }
     switchover() {
@@ -90,11 +111,11 @@ data:
       ((STOWAGE_DESIRED_SHARDS >= 3)) || fail "a failover needs a majority of the primaries, so keep at least three shards"
       owner=$(ids "${STOWAGE_OTHER_SHARD_IPS%% *}" "\.$domain.*connected [0-9]")
       [[ ! $owner ]] || move_slots rebalance "$POD_IP" 6379 --cluster-weight "$owner=0"
+      sleep 5  # Meanwhile the members redirect clients that have not noticed the move.
       for ip in $STOWAGE_OTHER_SHARD_IPS $POD_IP; do
         owner=$(ids "$ip" "\.$domain.*connected [0-9]")
         [[ ! $owner ]] || fail "the shard still has slots"
       done
-      sleep 5  # Meanwhile the members redirect clients that have not noticed the move.
       # A replica that has not heard of this yet would meet the members again after their reset.
       members=$(getent ahosts "$STOWAGE_GROUP_HOST" | cut -d' ' -f1 | sort -u)
       for ip in $members; do [[ " $POD_IP $STOWAGE_PEER_IPS " == *" $ip "* ]] || forget "$ip" "\.$domain"; done

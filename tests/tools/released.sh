@@ -5,7 +5,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/common.sh
 source scripts/lib/common.sh
 
-readonly RELEASE=37d4143e1b4ed62c35d06852cb1ec5d08bed9481
+readonly RELEASE=04c51308a2b5236ba8b9d7edc67865b06e8025f2
 
 usage() {
   cat <<'HELP'

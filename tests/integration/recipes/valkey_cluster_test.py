@@ -103,12 +103,14 @@ class BesideStatefulSet(Trial):
         self.assertEqual(lost, 0)
         self.assertLessEqual(failed, failed_in_control)
 
-    def compare_outages(self) -> None:
+    def compare_outages(self) -> int:
+        """Returns the number of node outages that the group survives."""
         group, control = self.both(lambda one: [survives_without(one, node) for node in one.cluster.nodes(one.pool)])
-        self.assertGreaterEqual(sum(group), sum(control))
+        self.assertGreaterEqual(sum(group), max(sum(control), 1))
+        return sum(group)
 
     def test_1_outages_of_a_new_cluster(self) -> None:
-        self.compare_outages()
+        self.assertEqual(self.compare_outages(), 6)
 
     def test_2_update(self) -> None:
         self.compare_writes("a rolling update", Workload.restart)
@@ -175,6 +177,42 @@ class GroupAlone(Trial):
             self.group.await_rest(without=frozenset([pod["uid"]]))
 
         self.assert_no_loss("an empty volume", replace)
+
+    def kill_shard_and_restore_replica(self, seconds_between: int) -> tuple[Object, str]:
+        """Turns off the node of a replica, and then that of its primary. Returns the replica and the latter node."""
+        leaders = {pod["spec"]["nodeName"]: pod for pod in primaries(self.group)}
+        replica = next(pod for pod in self.group.pods() if pod["spec"]["nodeName"] not in leaders)
+        shard = replica["metadata"]["labels"]["stowage.dev/shard"]
+        node = next(node for node, pod in leaders.items() if pod["metadata"]["labels"]["stowage.dev/shard"] == shard)
+        synced = self.cluster.volume(self.group.namespace, f"data-{replica['metadata']['name']}")[1] / "synced"
+        wait_for("the replica has synced", lambda: synced.exists() and time.time() - synced.stat().st_mtime < 6)
+        self.cluster.tell_nodes("nodes", replica["spec"]["nodeName"], "kill")
+        time.sleep(seconds_between)  # the length of the fault
+        self.cluster.tell_nodes("nodes", node, "kill")
+        self.cluster.tell_nodes("nodes", replica["spec"]["nodeName"], "restore")
+        return replica, node
+
+    def test_a_restarted_replica_takes_over_from_a_lost_primary(self) -> None:
+        before = Client(self.group)
+        with before.writing(NUMBERS):
+            pass
+        _, node = self.kill_shard_and_restore_replica(0)
+        with Client(self.group).writing(NUMBERS):
+            self.assertEqual(before.acknowledged - before.read(), set())
+        self.cluster.tell_nodes("nodes", node, "restore")
+        await_healthy(self.group)
+
+    def test_a_stale_replica_waits_for_its_primary(self) -> None:
+        def fail() -> None:
+            replica, node = self.kill_shard_and_restore_replica(20)
+            time.sleep(OUTAGE_SECONDS)  # the length of the fault
+            name = replica["metadata"]["name"]
+            restarted = next(pod for pod in self.group.pods() if pod["metadata"]["name"] == name)
+            role = call(restarted, "ROLE")[0]
+            self.cluster.tell_nodes("nodes", node, "restore")
+            self.assertEqual(role, b"slave")
+
+        self.assert_no_loss("a stale replica", fail)
 
     def test_two_shards_are_refused(self) -> None:
         before = self.group.uids()
