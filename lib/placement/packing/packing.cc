@@ -10,7 +10,19 @@
 //
 // A node is "in use" if it has a workload pod, and "plain" if it has no accelerators. The "worth"
 // of some resources is their sum, weighted by their prices. "Capacity" is measured in thousandths
-// of the mean node. docs/reference/scores.md has a worked example.
+// of the mean node.
+//
+// For example, two nodes have 16 cores, 64Gi and one pod each. The mean pod requests 1 core and
+// 4Gi, and a new pod requests 2 cores and 2Gi. Measured in mean pods, a free resource is stranded
+// as far as it exceeds twice the other resource plus one:
+//
+//   node  free            in mean pods  with the pod  stranded     stranding  fullness  cost
+//   a     4 cores, 48Gi   4, 12         2, 11.5       3, then 6.5  1167       -117      1050
+//   b     12 cores, 32Gi  12, 8         10, 7.5       0, then 0    0          -67       -67
+//
+// On node a, the pod strands the memory of 3.5 more mean pods. Memory has half of the weight here,
+// because CPU runs out equally soon. The pod costs as much as 1.5 mean pods, so the term is
+// 1000 * 3.5 / 2 / 1.5 = 1167. The pod goes to node b, although node a is fuller.
 #include "placement/packing/packing.h"
 
 #include <algorithm>
