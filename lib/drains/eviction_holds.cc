@@ -193,6 +193,8 @@ EvictionVerdict reviewEviction(const MoveRules& rules, const kubeapi::PodPtr& po
                                const std::optional<EvictionAttempts>& earlier) {
   const kubeapi::NodePtr node = rules.node(pod->spec.node_name);
   const kubeapi::Pod owned = beforeRelease(*pod);
+  // Nearly all evictors that cordon or taint a node retry after a refusal. Others, such as the
+  // descheduler, may not, so pods on open nodes are not held.
   if (!rules.config().start_first.enabled || !rules.isSelectedForHolds(*pod) ||
       !snapshot::isActive(*pod) || node == nullptr || !isCordonedOrDraining(*node) ||
       !planning::isOfDeployment(owned))

@@ -1,5 +1,5 @@
 // The timing of turns. A turn lasts from the release of a pod for a drain until the pod is evicted
-// or given back. docs/reference/drains.md has the resulting table. Pure functions.
+// or given back. durations.h has the limits and their reasons. Pure functions.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // Cluster Autoscaler's status does not list the nodes of its groups, so they are found by their
-// names and labels. docs/reference/rebalancer.md has the rules. Pure functions.
+// names and labels. Pure functions.
 #pragma once
 
 #include <string_view>
