@@ -6,6 +6,9 @@ are in VALUES below, once: path, default, description, and what the schema says 
 """
 import json
 import pathlib
+import textwrap
+
+import yaml
 
 from lib.generated import write_or_check
 
@@ -222,8 +225,11 @@ def values():
                 put(value, depth + 1)
             else:
                 text, default = value
-                lines.append(f"{pad}# {key}: {text}.")
-                lines.append(f"{pad}{key}: {json.dumps(default)}")
+                lines.extend(textwrap.wrap(f"{key}: {text}.", 110, initial_indent=f"{pad}# ", subsequent_indent=f"{pad}# ",
+                                           break_long_words=False, break_on_hyphens=False))
+                # scripts/package/manifests.sh looks for empty strings in double quotes.
+                block = f'{key}: ""' if default == "" else yaml.safe_dump({key: default}, sort_keys=False)
+                lines.extend(pad + line for line in block.splitlines())
 
     put(tree, 0)
     return "\n".join(lines) + "\n"
