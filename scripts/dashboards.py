@@ -238,7 +238,7 @@ def variables(job):
 def time_series(title, unit, targets, description):
     return {
         "type": "timeseries", "title": title, "description": description, "datasource": SOURCE,
-        "fieldConfig": {"defaults": {"unit": unit, "min": None if title == "Headroom" else 0}, "overrides": []},
+        "fieldConfig": {"defaults": {"unit": unit} if title == "Headroom" else {"unit": unit, "min": 0}, "overrides": []},
         "options": {"legend": {"displayMode": "list", "placement": "bottom", "showLegend": True},
                     "tooltip": {"mode": "multi", "sort": "desc"}},
         "targets": [{"refId": chr(ord("A") + i), "datasource": SOURCE, "expr": expr, "legendFormat": legend}

@@ -73,6 +73,7 @@ def check_rules(known):
 
 def check_panel(where, panel, known):
     expect(panel["fieldConfig"]["defaults"].get("unit"), f"{where} has no unit")
+    expect(None not in panel["fieldConfig"]["defaults"].values(), f"{where} has a null option, which Grafana's schema refuses")
     expect(panel.get("description"), f"{where} does not say what it tells")
     expect(panel["datasource"] == {"type": "prometheus", "uid": "${datasource}"}, f"{where}: data source")
     for target in panel["targets"]:
