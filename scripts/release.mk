@@ -1,6 +1,6 @@
 # The targets that install, package and publish Stowage. The Makefile includes this file.
-.PHONY: install-plugin install release image manifests package publish github-release site site-test publish-test install-test \
-  image-test package-test e2e
+.PHONY: install-plugin install release image manifests package publish github-release github-dry-run site site-test publish-test \
+  install-test image-test package-test e2e
 
 PREFIX ?= /usr/local
 # Not every shell expands the ~ of PREFIX=~/.local.
@@ -47,9 +47,11 @@ publish: ## build the tagged release, push its image and chart to REGISTRY, and 
 	scripts/package/publish.sh
 
 github-release: ## in GitHub Actions: make publish, and a release with its files
+github-dry-run: ## in GitHub Actions: build everything that github-release publishes, and push nothing
+github-release github-dry-run:
 	@scripts/image/build.sh builder >/dev/null 2>&1 || $(MAKE) --no-print-directory check-deps PACKAGES="$(IMAGE_PACKAGES)"
 	$(MAKE) --no-print-directory check-deps PACKAGES="$(PUBLISH_PACKAGES) gh"
-	scripts/package/github_release.sh
+	scripts/package/github_release.sh $(if $(filter github-dry-run,$@),--dry-run)
 
 site: ## build the manual as a site with search, into build/site
 	@$(MAKE) --no-print-directory check-deps PACKAGES="python3-venv $$(command -v npm >/dev/null || echo npm)"
@@ -64,6 +66,7 @@ site-test: site ## test the site in Chromium
 publish-test: check-go ## publish the last commit to a local registry, and install it from there on a real node (root)
 	@tests/e2e/e2e.sh check
 	$(MAKE) --no-print-directory check-deps PACKAGES="$(PUBLISH_TEST_PACKAGES)"
+	tests/package/first_release_test.py
 	tests/package/publish_test.py
 
 install-test: PACKAGES += $(SHELL_PACKAGES)

@@ -3,8 +3,10 @@ name: Release
 on:
   push:
     tags: ["v*"]
+  workflow_dispatch:
 permissions: {}
-concurrency: release
+# A dry run must not delay a release, or cancel one that waits.
+concurrency: release-${{ github.event_name }}
 
 jobs:
   test:
@@ -35,6 +37,8 @@ jobs:
 
   publish:
     name: Publish
+    # A manual start can select a tag too.
+    if: github.event_name == 'push'
     needs: test
     permissions:
       contents: write # the release and its files
@@ -60,6 +64,38 @@ jobs:
           go-version: "1.26"
           cache: false
       - run: make github-release
+        env:
+          REGISTRY_HOST: ghcr.io
+          GH_TOKEN: ${{ github.token }}
+          DEB_MAINTAINER: ${{ vars.DEB_MAINTAINER }}
+
+  dry-run:
+    name: Build without publishing
+    if: github.event_name == 'workflow_dispatch'
+    permissions:
+      contents: read
+      packages: read # to ask whether the version is published
+    timeout-minutes: 240
+    runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      # Tests create namespaces and mounts, and buildah needs a chroot.
+      options: --privileged --init
+    steps:
+      - name: Install git and make
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends ca-certificates curl git make procps python3 zstd
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # as for a release
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: "1.26"
+          cache: false
+      - run: make github-dry-run
         env:
           REGISTRY_HOST: ghcr.io
           GH_TOKEN: ${{ github.token }}

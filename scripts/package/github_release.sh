@@ -1,16 +1,22 @@
 #!/usr/bin/env bash
 # make github-release: publish.sh for the repository and tag that GitHub Actions names, then a release with its files.
+# make github-dry-run (--dry-run): the same login and build for any branch or tag, without a push or a release.
 # The workflow adds REGISTRY_HOST and GH_TOKEN to GitHub's own variables.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/common.sh
 source scripts/lib/common.sh
 
+case $* in
+  '') dry_run=false ;;
+  --dry-run) dry_run=true ;;
+  *) die "usage: github_release.sh [--dry-run]" ;;
+esac
 for name in GITHUB_SERVER_URL GITHUB_REPOSITORY GITHUB_REF_NAME GITHUB_ACTOR GH_TOKEN REGISTRY_HOST; do
   [[ -n ${!name:-} ]] || die "$name is not set. This target is for GitHub Actions; elsewhere use make publish (docs/background/releasing.md)"
 done
 version=$(<VERSION) home=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
-[[ $GITHUB_REF_NAME == "v$version" ]] || die "the tag is $GITHUB_REF_NAME, but the file VERSION says $version"
+$dry_run || [[ $GITHUB_REF_NAME == "v$version" ]] || die "the tag is $GITHUB_REF_NAME, but the file VERSION says $version"
 # Compilers and package scripts need not see the token.
 token=$GH_TOKEN
 unset GH_TOKEN
@@ -21,7 +27,7 @@ trap 'rm -rf "$work"' EXIT
 export REGISTRY_AUTH_FILE=$work/auth.json HELM_REGISTRY_CONFIG=$work/auth.json
 skopeo login --username "$GITHUB_ACTOR" --password-stdin "$REGISTRY_HOST" <<<"$token" >&2
 export REGISTRY=$REGISTRY_HOST/${GITHUB_REPOSITORY,,} DOWNLOAD_URL=$home/releases/download/v$version
-scripts/package/publish.sh
+DENIED_MEANS_UNPUBLISHED=1 scripts/package/publish.sh "$@"
 
 cat >"$work/notes.md" <<NOTES
 Read [what has changed]($home/blob/v$version/CHANGELOG.md) before you upgrade.
@@ -39,6 +45,10 @@ docker run --rm -i --network=none --entrypoint kubectl-stowage $REGISTRY/stowage
 
 The image is \`$(<build/publish/IMAGE)\`.
 NOTES
+if $dry_run; then
+  cat "$work/notes.md"
+  exit 0
+fi
 release() { GH_TOKEN=$token gh release "$1" "v$version" --repo "$GITHUB_REPOSITORY" "${@:2}"; }
 # GitHub's form creates the release together with the tag. Files that it has are replaced as a whole, so that SHA256SUMS stays true.
 if release view >/dev/null 2>&1; then

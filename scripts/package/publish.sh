@@ -17,23 +17,33 @@ skopeo login and helm registry login. A version that the registry has is never r
   REGISTRY/charts/stowage:VERSION   the chart, with REGISTRY as its default
   build/publish                     the files that belong at DOWNLOAD_URL, with SHA256SUMS
 
+With --dry-run, this script builds the same files and pushes nothing. The commit then needs no tag.
+
 The other variables of make package apply (scripts/package/build.sh --help).
 HELP
 }
 
 check_checkout() {
   [[ -z $(git status --porcelain) ]] || die "the checkout has changes. Commit or remove them"
-  git tag --points-at HEAD | grep -qxF "v$version" ||
+  $dry_run || git tag --points-at HEAD | grep -qxF "v$version" ||
     die "the file VERSION says $version, but this commit has no tag v$version (docs/background/releasing.md)"
   grep -qxF "## $version" CHANGELOG.md || die "CHANGELOG.md has no section \"## $version\""
   scripts/version.py --check >&2
+}
+
+# ghcr.io can deny access to a package that was never pushed. github_release.sh sets DENIED_MEANS_UNPUBLISHED after its login,
+# because there a token that cannot read a package cannot overwrite it either. Other registries have tokens that may only write.
+says_unpublished() {
+  local denied=': denied[:"]|access to the resource is denied|(StatusCode:|status:|from registry|HTTP) 403\b'
+  grep -qiE 'reading manifest .*(manifest unknown|name unknown|not found)' "$work/error" ||
+    { [[ -n ${DENIED_MEANS_UNPUBLISHED:-} ]] && grep -qE "$denied" "$work/error"; }
 }
 
 # digest_of REPOSITORY: that of this version, or nothing if the registry says that it has none. Any other answer is an error.
 digest_of() {
   if skopeo inspect --raw "docker://$1:$version" >"$work/manifest" 2>"$work/error"; then
     skopeo manifest-digest "$work/manifest"
-  elif ! grep -qiE 'reading manifest .*(manifest unknown|name unknown|not found)' "$work/error"; then
+  elif ! says_unpublished; then
     die "$1 cannot be read. Check REGISTRY, and log in with skopeo login. $(<"$work/error")"
   fi
 }
@@ -57,7 +67,19 @@ chart_is_the_published_one() {
 
 refuse() { die "$1:$version exists with other content, and nodes may have pulled it. Nothing was pushed. Release a new version"; }
 
-(($# == 0)) || { usage; exit 0; }
+push() {
+  [[ -z $published_image || $published_image == "$digest" ]] || refuse "$image"
+  [[ -z $published_chart ]] || chart_is_the_published_one || refuse "$chart"
+  # The image comes first, so that no published chart names an image that is missing.
+  [[ -n $published_image ]] || skopeo copy --quiet --all --preserve-digests "oci:$work/images:$version" "docker://$image:$version"
+  [[ -n $published_chart ]] || "$helm" push "$work/files/stowage-$version.tgz" "oci://${chart%/*}" >&2
+}
+
+case $* in
+  '') dry_run=false ;;
+  --dry-run) dry_run=true ;;
+  *) usage; exit 0 ;;
+esac
 [[ -n ${REGISTRY:-} && -n ${DOWNLOAD_URL:-} ]] || { usage >&2; die "REGISTRY and DOWNLOAD_URL are needed"; }
 [[ -z ${RELEASE_FLAGS:-}${IMAGE_TAG:-} ]] || die "a release is built without RELEASE_FLAGS and IMAGE_TAG"
 check_registry
@@ -79,11 +101,7 @@ digest=$(scripts/image/index.py "$work/images" "$version")
 
 published_image=$(digest_of "$image")
 published_chart=$(digest_of "$chart")
-[[ -z $published_image || $published_image == "$digest" ]] || refuse "$image"
-[[ -z $published_chart ]] || chart_is_the_published_one || refuse "$chart"
-# The image comes first, so that no published chart names an image that is missing.
-[[ -n $published_image ]] || skopeo copy --quiet --all --preserve-digests "oci:$work/images:$version" "docker://$image:$version"
-[[ -n $published_chart ]] || "$helm" push "$work/files/stowage-$version.tgz" "oci://${chart%/*}" >&2
+$dry_run || push
 
 # The files of a release have no folders, and stowage.yaml is the name of the plain manifests.
 if [[ -d $work/files/krew ]]; then mv "$work/files/krew/stowage.yaml" "$work/files/krew.yaml" && rmdir "$work/files/krew"; fi
@@ -91,4 +109,9 @@ echo "$image@$digest" >"$work/files/IMAGE"
 (cd "$work/files" && rm SHA256SUMS && sha256sum -- * >../SHA256SUMS && mv ../SHA256SUMS .)
 mkdir -p build
 mv "$work/files" build/publish
-echo "Pushed $image:$version and oci://$chart. The files in build/publish belong at $DOWNLOAD_URL"
+if $dry_run; then
+  [[ -z $published_image$published_chart ]] || say "$REGISTRY already has version $version, and a release would not replace it"
+  echo "Built $image:$version, oci://$chart and the files in build/publish. This was a dry run, so nothing was pushed"
+else
+  echo "Pushed $image:$version and oci://$chart. The files in build/publish belong at $DOWNLOAD_URL"
+fi

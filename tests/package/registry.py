@@ -16,7 +16,7 @@ def free_port() -> int:
         return probe.getsockname()[1]
 
 
-def prepare(folder: pathlib.Path) -> None:
+def write_certificate(folder: pathlib.Path) -> None:
     run(
         "openssl",
         "req",
@@ -37,6 +37,10 @@ def prepare(folder: pathlib.Path) -> None:
         "-out",
         folder / "tls.crt",
     )
+
+
+def prepare(folder: pathlib.Path) -> None:
+    write_certificate(folder)
     run("htpasswd", "-Bbc", folder / "htpasswd", USER, PASSWORD)
 
 
