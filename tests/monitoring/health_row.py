@@ -100,7 +100,8 @@ class HealthRow:
         pod = self.single_replica_on_cordoned_node()
         wait_for("the eviction is held", lambda: not is_eviction_allowed(webhook_port, pod))
         wait_for("the hold ends", lambda: is_eviction_allowed(webhook_port, pod), interval=0.5)
-        self.expect("scheduler", quiet | {HELD: "1 (blue)", TIMED_OUT: "1 (red)"})
+        # Only a leader with startFirst counts holds. dashboard_cases.py checks that stat.
+        self.expect("scheduler", quiet | {TIMED_OUT: "1 (red)"})
         # The standby takes over. Its self-test fails, because the API server does not know the webhook.
         self.cluster.end("scheduler-1")
         self.expect("scheduler", {"Leader": "Elected (green)", WEBHOOK: "Failing (red)", UNPROTECTED: "Unknown"})
@@ -108,6 +109,6 @@ class HealthRow:
     def check_outage(self) -> None:
         for name in ("scheduler-3", "operator-2", "operator-1"):
             self.cluster.end(name)
-        for program, history in (("scheduler", {HELD: "1 (blue)", TIMED_OUT: "1 (red)"}), ("operator", {})):
+        for program, history in (("scheduler", {TIMED_OUT: "1 (red)"}), ("operator", {})):
             unknown = dict.fromkeys(self.read(program), "Unknown")
             self.expect(program, unknown | history | {"Leader": "No leader (red)"})
