@@ -5,6 +5,7 @@ expression of the dashboards, of the rules and of other people's dashboards has 
 alerts fire when they should; a standby serves the same families, and zeros where numbers are summed up over
 replicas. And the log level is changed on the way, and a stand-in for a trace collector is sent a trace of
 every attempt. The first row of each dashboard must show the right values, also after the programs have stopped.
+Finally, guide.py follows the guide to monitoring on a new cluster.
 
 tests/monitoring/live.py [BUILD_DIR]     needs the control plane's binaries (make controlplane)
 """
@@ -29,6 +30,7 @@ import urllib.request
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 # Found by the path that was set above, hence not among the first.
 import grafana  # noqa: E402
+import guide  # noqa: E402
 import health_row  # noqa: E402
 import members  # noqa: E402
 import queries  # noqa: E402
@@ -467,6 +469,7 @@ def main():
         sys.exit(f"monitoring: {len(faults)} faults; logs in {cluster.folder}")
     shutil.rmtree(cluster.folder)
     print(f"monitoring: {asked} expressions have an answer, all fine")
+    guide.check(build)
 
 
 if __name__ == "__main__":
