@@ -1,4 +1,4 @@
-// A call for a CallDispatcher that is made of functions.
+// FunctionCall lets a test define a call for a CallDispatcher with plain functions.
 #pragma once
 
 #include <functional>
@@ -15,7 +15,8 @@ struct FunctionCall {
   std::string call_type;
   int relevance = 0;
   std::function<base::Status(const std::stop_token&)> execute;
-  std::function<void(k8sclient::CallEnd, const base::Status&)> finished;  // may be empty
+  // This callback is optional.
+  std::function<void(k8sclient::CallEnd, const base::Status&)> finished;
 };
 
 inline std::unique_ptr<k8sclient::ObjectCall> makeCall(FunctionCall call) {

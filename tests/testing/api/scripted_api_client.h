@@ -1,5 +1,5 @@
-// ScriptedApiClient: an API server in memory that answers what the test wrote down, and remembers
-// what it was asked.
+// ScriptedApiClient is an in-memory API client. It returns the responses that the test has
+// scripted, and records all requests.
 //   ScriptedApiClient api;
 //   api.answer(podList(...)).stream({pieces}, StreamEnd::Reason::kComplete);
 //   api.stopAtEnd(stop);            // the call after the last answer stops the client under test
@@ -21,17 +21,17 @@
 
 namespace stowage::testing {
 
-// An error as the REST client makes it from a Status answer.
+// Builds the error that the REST client returns for a Status response.
 k8sclient::ApiError apiError(int http_status, std::string reason, std::string message = "");
-// Nobody answered.
+// Builds the error for an API server that cannot be reached.
 k8sclient::ApiError unreachable(std::string message = "connection refused");
 
 struct AskedCall {
   std::string verb;  // "GET", "POST", "PUT", "PATCH", "DELETE", "WATCH"
-  std::string path;  // with query
+  std::string path;  // The path includes the query.
   std::string body;
   std::string content_type;
-  base::Duration timeout{};  // of a watch: the idle limit
+  base::Duration timeout{};  // For a watch, this is the idle timeout.
   bool fast_lane = false;
   bool honours_retry_after = true;
   std::vector<std::string>* warnings = nullptr;  // It is valid only during the call.
@@ -42,11 +42,13 @@ class ScriptedApiClient final : public k8sclient::ApiClient {
  public:
   using Answer = k8sclient::ApiResult<std::string>;
   using CallHandler = std::function<Answer(const AskedCall&, const std::stop_token&)>;
-  // Feeds pieces until one returns false, and says how the stream ended.
+  // A StreamHandler passes chunks to the callback until the callback returns false. It returns how
+  // the stream ended.
   using StreamHandler = std::function<k8sclient::ApiResult<k8sclient::StreamEnd>(
       const AskedCall&, const std::stop_token&, const std::function<bool(std::string_view)>&)>;
 
-  // The script. `before` runs when its turn comes, before the answer.
+  // These methods append a response to the script. `before` runs just before that response is
+  // returned.
   ScriptedApiClient& answer(std::string body, std::function<void()> before = {});
   ScriptedApiClient& fail(k8sclient::ApiError error, std::function<void()> before = {});
   ScriptedApiClient& handle(CallHandler handler);
@@ -55,19 +57,19 @@ class ScriptedApiClient final : public k8sclient::ApiClient {
       k8sclient::StreamEnd::Reason end = k8sclient::StreamEnd::Reason::kComplete,
       std::function<void()> before_end = {});
   ScriptedApiClient& refuseStream(k8sclient::ApiError error);
-  // Silent until stopped.
+  // Appends a watch that sends nothing until it is stopped.
   ScriptedApiClient& silentStream();
   ScriptedApiClient& handleStream(StreamHandler handler);
 
-  // Answers every call (not stream) that the script has no answer for.
+  // Sets the handler for calls that arrive after the script has ended. It does not handle watches.
   void otherwise(CallHandler handler);
-  // The first call after the end of the script requests this stop. Without it, and without
-  // otherwise(), such a call waits until it is stopped.
+  // Sets the stop source that the first call after the end of the script triggers. Without this or
+  // otherwise(), such a call blocks until it is stopped.
   void stopAtEnd(std::stop_source stop);
 
   [[nodiscard]] std::vector<AskedCall> calls() const;
-  [[nodiscard]] std::vector<std::string> asked() const;  // calls as lines
-  // Waits (real time, ten seconds) until that many calls have come in. False on timeout.
+  [[nodiscard]] std::vector<std::string> asked() const;  // Returns "VERB path" for each call.
+  // Waits until `count` calls have arrived. Returns false after ten seconds of real time.
   bool waitForCalls(std::size_t count) const;
 
   Answer call(k8sclient::Method method, const std::string& path, std::string_view body,

@@ -19,7 +19,7 @@ class SteppingClock final : public base::Clock {
   void advance(base::Duration step);
   // Moves the wall clock only, as an administrator or a bad NTP server would.
   void skewWall(base::Duration step);
-  // How long each sleep was, in order.
+  // Returns the duration of each sleep, in order.
   [[nodiscard]] std::vector<base::Duration> sleeps() const;
 
  private:

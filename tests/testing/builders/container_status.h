@@ -1,5 +1,5 @@
-// containerStatus: what the kubelet reports of the cpu of a container while its pod is resized.
-// Null: not reported.
+// Builds the CPU status that the kubelet reports for a container during an in-place resize. A null
+// argument means that the kubelet does not report that value.
 #pragma once
 
 #include "kubeapi/pod.h"

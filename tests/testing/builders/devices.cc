@@ -17,7 +17,7 @@ struct MigProfile {
   std::string name;
   std::string in_device_name;
   const char* memory;
-  int sevenths;  // of the multiprocessors
+  int sevenths;  // The profile gets this many sevenths of the GPU's multiprocessors.
   int decoders;
   int media_engines;
   int memory_slices;

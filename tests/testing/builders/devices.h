@@ -1,41 +1,47 @@
-// Objects of real DRA drivers for tests, as values that a test may change before it shares them.
-// Each pool is named like its node. Sources: dra-driver-nvidia-gpu, dranet and dra-example-driver
-// of kubernetes-sigs.
+// These functions build the objects that real DRA drivers publish, as values that a test may
+// change. Each pool has the name of its node. The objects follow dra-driver-nvidia-gpu, dranet and
+// dra-example-driver of kubernetes-sigs.
 #pragma once
 
 #include "kubeapi/resource_claims.h"
 
 namespace stowage::testing {
 
-inline constexpr const char* kNvidiaGpu = "gpu.nvidia.com";  // class and driver
-inline constexpr const char* kNvidiaMig = "mig.nvidia.com";  // class
-inline constexpr const char* kNvidiaChannel = "compute-domain-default-channel.nvidia.com";  // class
-inline constexpr const char* kDraNet = "dra.net";              // class and driver
-inline constexpr const char* kExampleGpu = "gpu.example.com";  // class and driver
+// The next five constants name device classes. kNvidiaGpu, kDraNet and kExampleGpu also name
+// drivers.
+inline constexpr const char* kNvidiaGpu = "gpu.nvidia.com";
+inline constexpr const char* kNvidiaMig = "mig.nvidia.com";
+inline constexpr const char* kNvidiaChannel = "compute-domain-default-channel.nvidia.com";
+inline constexpr const char* kDraNet = "dra.net";
+inline constexpr const char* kExampleGpu = "gpu.example.com";
 inline constexpr const char* kPcieRoot = "resource.kubernetes.io/pcieRoot";
 inline constexpr const char* kParentUuid = "gpu.nvidia.com/parentUUID";
 
-// The five classes above. kNvidiaGpu serves nvidia.com/gpu.
+// Returns the five device classes above. kNvidiaGpu also provides the extended resource
+// nvidia.com/gpu.
 std::vector<kubeapi::DeviceClass> driverClasses();
 
-// A100 of 40 GB, from gpu-0 on. Each has a PCIe root of its own.
+// Returns A100 GPUs with 40 GB, named gpu-0, gpu-1 and so on. Each has its own PCIe root.
 kubeapi::ResourceSlice nvidiaGpus(const std::string& node, int gpus = 8);
-// The same, shared in steps of 1Mi of `memory`.
+// Returns the same GPUs, but claims can share their `memory` in steps of 1Mi.
 kubeapi::ResourceSlice nvidiaSharedGpus(const std::string& node, int gpus = 8);
-// Seven partitions 1g.5gb on each GPU.
+// Returns seven MIG partitions of the profile 1g.5gb for each GPU.
 kubeapi::ResourceSlice nvidiaStaticMig(const std::string& node, int gpus = 8);
-// The counters, then a slice for each GPU with itself and 25 partitions like gpu-0-mig-1g5gb-19-0.
+// The first slice has the shared counters. Each further slice has one whole GPU and its 25 possible
+// partitions, with names such as gpu-0-mig-1g5gb-19-0.
 std::vector<kubeapi::ResourceSlice> nvidiaDynamicMig(const std::string& node, int gpus = 8);
 kubeapi::ResourceSlice nvidiaComputeDomain(const std::string& node);
-// gpu0rdma0 and so on, each on the PCIe root of its GPU. The last device, eth0, has no root.
+// Returns NICs named gpu0rdma0 and so on, each on the PCIe root of its GPU. The last device, eth0,
+// has no PCIe root.
 kubeapi::ResourceSlice draNetNics(const std::string& node, int nics = 8);
-// With `memory: 80Gi` and `compute: 100`, which are shared in steps of 1Gi and 1.
+// Each GPU has `memory: 80Gi` and `compute: 100`. With `shared`, claims can share them in steps of
+// 1Gi and 1.
 kubeapi::ResourceSlice exampleGpus(const std::string& node, int gpus = 8, bool shared = false);
 
 kubeapi::DeviceSubRequest devicesOfClass(const char* device_class, std::int64_t count = 1,
                                          const std::string& selector = {});
 kubeapi::DeviceSubRequest migPartitions(const std::string& profile, std::int64_t count = 1);
-// Of kExampleGpu: this much of `compute`, and 1Gi.
+// Requests a share of a kExampleGpu device: the given `compute`, and 1Gi of memory.
 kubeapi::DeviceSubRequest exampleShare(std::int64_t compute);
 // The requests are named r0, r1 and so on.
 kubeapi::DeviceClaim deviceClaim(const std::vector<kubeapi::DeviceSubRequest>& requests,

@@ -1,8 +1,8 @@
-// PodBuilder: pods for tests, a line each:
+// PodBuilder builds a pod for a test in one line:
 //   PodPtr pod = makePod("a").cpu("100m").memory("1Gi").node("n1");
 // Defaults: namespace "default", uid "uid-<namespace>-<name>", resource version "1", scheduler
 // "stowage-scheduler", phase Pending, one container "main" without requests.
-// Texts that do not parse end the test program: they are mistakes of the test. Not thread safe.
+// An argument that cannot be parsed is a bug in the test, and aborts the program. Not thread safe.
 #pragma once
 
 #include <string>
@@ -17,13 +17,13 @@ namespace stowage::testing {
 
 std::vector<base::Symbol> symbols(const std::vector<std::string>& texts);
 
-// "100m" and the like; ends the program when malformed.
+// Parses a quantity such as "100m", and aborts if it is malformed.
 kubeapi::Quantity quantity(std::string_view text);
-// {"cpu", "1"}, {"memory", "1Gi"}: sorted, of equal names the last one.
+// Builds a sorted list from pairs such as {"cpu", "1"}. If a name is repeated, the last value wins.
 kubeapi::ResourceList resources(
     const std::vector<std::pair<std::string, std::string>>& names_and_amounts);
 kubeapi::Labels labels(const std::vector<std::pair<std::string, std::string>>& entries);
-// "a=b,c in (d,e)" as a selector; ends the program when malformed.
+// Parses a selector such as "a=b,c in (d,e)", and aborts if it is malformed.
 kubeapi::LabelSelector selector(std::string_view text);
 
 class PodBuilder {
@@ -40,7 +40,7 @@ class PodBuilder {
   PodBuilder& terminating(base::WallTime since = base::WallTime(std::chrono::hours(1)));
 
   PodBuilder& scheduler(std::string_view name);
-  PodBuilder& node(std::string_view name);  // bound; phase Running
+  PodBuilder& node(std::string_view name);  // Binds the pod, and sets its phase to Running.
   PodBuilder& nominated(std::string_view node);
   PodBuilder& phase(std::string_view phase);
   PodBuilder& started(base::WallTime time);
@@ -50,7 +50,7 @@ class PodBuilder {
   PodBuilder& condition(std::string_view type, std::string_view status, std::string_view reason,
                         std::string_view message = "");
 
-  // Requests of the current container: the first one, or the last one that was added.
+  // These methods change the current container, which is the one that was added last.
   PodBuilder& cpu(std::string_view amount);
   PodBuilder& memory(std::string_view amount);
   PodBuilder& request(std::string_view resource, std::string_view amount);
@@ -58,7 +58,7 @@ class PodBuilder {
   PodBuilder& hostPort(std::int32_t port, std::string_view protocol = "TCP",
                        std::string_view ip = "");
   PodBuilder& image(std::string_view image);
-  // Each adds a container, which then is the current one.
+  // These methods add a container and make it the current one.
   PodBuilder& container(std::string_view name);
   PodBuilder& initContainer(std::string_view name);
   PodBuilder& sidecar(std::string_view name);
@@ -66,7 +66,7 @@ class PodBuilder {
   PodBuilder& podLevel(std::string_view resource, std::string_view amount);
 
   PodBuilder& nodeSelector(std::string_view key, std::string_view value);
-  // One more term of the required node affinity, with one requirement.
+  // Adds a term with one requirement to the required node affinity.
   PodBuilder& requireNode(std::string_view key, kubeapi::SelectorOperator op,
                           const std::vector<std::string>& values);
   PodBuilder& requireNodeName(std::string_view name);
@@ -74,7 +74,8 @@ class PodBuilder {
                          const std::vector<std::string>& values);
   PodBuilder& tolerate(std::string_view key, std::string_view value,
                        kubeapi::TaintEffect effect = kubeapi::TaintEffect::kNone);
-  PodBuilder& tolerateKey(std::string_view key,  // Exists; the empty key tolerates everything
+  // Adds a toleration with the operator Exists. An empty key tolerates every taint.
+  PodBuilder& tolerateKey(std::string_view key,
                           kubeapi::TaintEffect effect = kubeapi::TaintEffect::kNone);
   PodBuilder& affinity(std::string_view selector, std::string_view topology_key);
   PodBuilder& antiAffinity(std::string_view selector, std::string_view topology_key);
@@ -82,11 +83,12 @@ class PodBuilder {
                      std::string_view selector, bool do_not_schedule = true);
   PodBuilder& claim(std::string_view claim_name);
 
-  // Anything that has no word of its own.
+  // Gives access to the fields that have no builder method.
   kubeapi::Pod& edit() { return pod_; }
 
   [[nodiscard]] kubeapi::PodPtr build() const;
-  operator kubeapi::PodPtr() const { return build(); }  // implicit: passed as what it builds
+  // The conversion is implicit, so that a test can pass a builder where a pod is expected.
+  operator kubeapi::PodPtr() const { return build(); }
 
  private:
   kubeapi::Container& current();

@@ -1,4 +1,4 @@
-// How GoogleTest shows values of the libraries when an expectation fails.
+// These functions tell GoogleTest how to print Stowage's types when an expectation fails.
 #pragma once
 
 #include <ostream>

@@ -1,4 +1,4 @@
-// Storage objects for tests, a line each:
+// These builders create a storage object for a test in one line:
 //   makeClaim("data").cls("fast").request("1Gi").build()
 //   makeVolume("pv-1").cls("fast").capacity("2Gi").usableFrom("zone", {"a"}).build()
 // Defaults: claims in namespace "default" asking for 1Gi, ReadWriteOnce, Pending; volumes of 1Gi,
@@ -26,13 +26,13 @@ class ClaimBuilder {
   ClaimBuilder& cls(std::string_view name);
   ClaimBuilder& request(std::string_view amount);
   ClaimBuilder& modes(const std::vector<std::string>& modes);
-  ClaimBuilder& boundTo(std::string_view volume);  // completely
-  ClaimBuilder& asksFor(std::string_view volume);  // spec.volumeName alone
+  ClaimBuilder& boundTo(std::string_view volume);  // Marks the binding as completed.
+  ClaimBuilder& asksFor(std::string_view volume);  // Sets only spec.volumeName.
   ClaimBuilder& selectedNode(std::string_view node);
   ClaimBuilder& ownedByPod(std::string_view uid);
   kubeapi::PersistentVolumeClaim& edit() { return claim_; }
   [[nodiscard]] kubeapi::PersistentVolumeClaimPtr build() const;
-  // Implicit: passed as what it builds.
+  // The conversion is implicit, so that a test can pass a builder where a claim is expected.
   operator kubeapi::PersistentVolumeClaimPtr() const { return build(); }
 
  private:
@@ -48,14 +48,14 @@ class VolumeBuilder {
   VolumeBuilder& modes(const std::vector<std::string>& modes);
   VolumeBuilder& label(std::string_view key, std::string_view value);
   VolumeBuilder& usableFrom(std::string_view key, const std::vector<std::string>& values);
-  // spec.claimRef; the empty uid is an admin's.
+  // Sets spec.claimRef. An empty UID means that an administrator has pre-bound the volume.
   VolumeBuilder& claimedBy(std::string_view ns, std::string_view name, std::string_view uid = "");
   VolumeBuilder& phase(std::string_view phase);
   VolumeBuilder& csi(std::string_view driver, std::string_view handle);
   VolumeBuilder& source(std::string_view plugin, std::string_view handle);
   kubeapi::PersistentVolume& edit() { return volume_; }
   [[nodiscard]] kubeapi::PersistentVolumePtr build() const;
-  // Implicit: passed as what it builds.
+  // The conversion is implicit, so that a test can pass a builder where a volume is expected.
   operator kubeapi::PersistentVolumePtr() const { return build(); }
 
  private:
@@ -65,12 +65,13 @@ class VolumeBuilder {
 class ClassBuilder {
  public:
   explicit ClassBuilder(std::string_view name);
-  ClassBuilder& waits();  // WaitForFirstConsumer
+  ClassBuilder& waits();  // Sets the binding mode WaitForFirstConsumer.
   ClassBuilder& provisioner(std::string_view name);
   ClassBuilder& noProvisioner() { return provisioner("kubernetes.io/no-provisioner"); }
-  ClassBuilder& allowed(std::string_view key, const std::vector<std::string>& values);  // one term
+  // Adds one term to allowedTopologies.
+  ClassBuilder& allowed(std::string_view key, const std::vector<std::string>& values);
   [[nodiscard]] kubeapi::StorageClassPtr build() const;
-  // Implicit: passed as what it builds.
+  // The conversion is implicit, so that a test can pass a builder where a class is expected.
   operator kubeapi::StorageClassPtr() const { return build(); }
 
  private:
@@ -83,7 +84,7 @@ class CsiNodeBuilder {
   CsiNodeBuilder& driver(std::string_view name, std::optional<std::int32_t> limit = {});
   CsiNodeBuilder& migrated(std::string_view plugins);
   [[nodiscard]] kubeapi::CsiNodePtr build() const;
-  // Implicit: passed as what it builds.
+  // The conversion is implicit, so that a test can pass a builder where a CSINode is expected.
   operator kubeapi::CsiNodePtr() const { return build(); }
 
  private:
@@ -95,7 +96,7 @@ VolumeBuilder makeVolume(std::string_view name);
 ClassBuilder makeClass(std::string_view name);
 CsiNodeBuilder makeCsiNode(std::string_view node);
 kubeapi::CsiDriverPtr makeCsiDriver(std::string_view name, bool tracks_capacity);
-// A pool for nodes whose label `key` is `value`.
+// Returns a CSIStorageCapacity for the nodes whose label `key` is `value`.
 kubeapi::CsiStorageCapacityPtr makeCapacity(std::string_view name, std::string_view cls,
                                             std::string_view amount, std::string_view key,
                                             std::string_view value);

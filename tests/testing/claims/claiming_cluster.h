@@ -1,5 +1,5 @@
-// ClaimingCluster: the real Scheduler with the device classes of builders/devices.h. Every write
-// and every binding succeeds at once, and no time passes. For tests and benchmarks of placement.
+// ClaimingCluster runs the real Scheduler with the device classes of builders/devices.h, for tests
+// and benchmarks of placement. Every write and binding succeeds at once, and no time passes.
 #pragma once
 
 #include <unordered_map>
@@ -11,7 +11,8 @@
 
 namespace stowage::testing {
 
-// A pod with a claim of its own name, unless `devices` has no requests.
+// A pod and its ResourceClaim, which has the same name. If `devices` has no requests, there is no
+// claim.
 struct ClaimingPod {
   explicit ClaimingPod(PodBuilder builder, const kubeapi::DeviceClaim& devices = {});
   kubeapi::PodPtr pod;
@@ -26,11 +27,11 @@ class ClaimingCluster {
   void add(const T& object) {
     scheduler_.handle(kubeapi::ObjectChange<T>{nullptr, std::make_shared<const T>(object)});
   }
-  // Returns the pod's node. Empty: it waits.
+  // Schedules the pod and returns its node, or an empty string if the pod stays pending.
   std::string place(const ClaimingPod& pod);
-  // With its claim.
+  // Deletes the pod and its claim.
   void remove(const base::Symbol& pod);
-  // As they are now.
+  // Returns the current state of the pod and its claim.
   [[nodiscard]] const ClaimingPod& at(const base::Symbol& pod) const { return pods_.at(pod); }
   scheduling::Scheduler& scheduler() { return scheduler_; }
 
@@ -42,7 +43,7 @@ class ClaimingCluster {
   base::ManualClock clock_;
   simulation::VirtualApi api_;
   scheduling::Scheduler scheduler_;
-  std::unordered_map<base::Symbol, ClaimingPod> pods_;  // by name
+  std::unordered_map<base::Symbol, ClaimingPod> pods_;  // The key is the pod's name.
   std::uint64_t version_ = 1;
 };
 

@@ -16,9 +16,9 @@ namespace stowage::testing {
 
 namespace {
 
-constexpr std::size_t kLongestTestName = 40;  // of the 63 bytes that a namespace may have
+constexpr std::size_t kLongestTestName = 40;  // A namespace name may have 63 bytes in total.
 
-// A cold cache means building Kubernetes first.
+// The limit is long because the script must build Kubernetes if its cache is empty.
 constexpr std::chrono::seconds kScriptLimit{1800};
 
 std::string tempRoot() {
@@ -52,7 +52,7 @@ bool& serviceAccountsWanted() {
   return wanted;
 }
 
-// "SuiteName.TestName" as a DNS label.
+// Converts the name of the running test to a DNS label.
 std::string labelOfCurrentTest() {
   const ::testing::TestInfo* test = ::testing::UnitTest::GetInstance()->current_test_info();
   std::string label;
@@ -78,7 +78,7 @@ class ControlPlane::Listener : public ::testing::EmptyTestEventListener {
 };
 
 ControlPlane& ControlPlane::instance() {
-  // Made after gtest's own singletons, so destroyed before them.
+  // This object is constructed after GoogleTest's singletons, so it is destroyed before them.
   static ControlPlane cluster;
   return cluster;
 }
@@ -175,7 +175,7 @@ std::string ControlPlane::namespaceForTest() {
 
 void ControlPlane::endTest() {
   for (const std::string& ns : namespaces_) {
-    // A test that killed the server is its own problem: nothing to clean then.
+    // Errors are ignored, because the test may have killed the API server.
     (void)kubectl({"delete", "--raw", "/api/v1/namespaces/" + ns + "/pods?gracePeriodSeconds=0"});
   }
   namespaces_.clear();

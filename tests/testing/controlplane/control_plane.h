@@ -1,9 +1,12 @@
-// ControlPlane: the real etcd and kube-apiserver of one test program, started at first use by
-// tests/controlplane/controlplane.sh in a folder under TMPDIR. It is stopped at the end of the
-// program however that ends (the script watches this process), and its folder is removed unless a
-// test failed: then the path of the logs is printed. There are no controllers: objects are what
-// clients write; service accounts are not needed by pods; new nodes carry no taint.
-// Not thread safe. Failures to start or to run the script end the test program with a message.
+// ControlPlane runs a real etcd and kube-apiserver for one test program. On first use,
+// tests/controlplane/controlplane.sh starts them in a directory under TMPDIR. The script watches
+// this process, so they stop even if the program crashes. If a test has failed, the directory is
+// kept and the path of the logs is printed.
+//
+// No controllers run by default, so only clients change objects. Pods need no service account, and
+// new nodes get no taint.
+//
+// Not thread safe. If the script fails, the test program aborts with a message.
 #pragma once
 
 #include <chrono>
@@ -18,72 +21,76 @@ namespace stowage::testing {
 
 class ControlPlane {
  public:
-  // The program's one server, started by the first call (about 5 s; minutes when its binaries have
-  // to be built first).
+  // Returns the program's shared control plane. The first call starts it, which takes about five
+  // seconds, or minutes if the binaries must be built first.
   static ControlPlane& instance();
-  // Before the first call of instance(): pods get the service account of their namespace and its
-  // token, as in a cluster. It takes service accounts, which the controllers of startControllers()
-  // make or the test does.
+  // Gives pods a service account and its token, as in a real cluster. Call this before instance().
+  // The test must create the service accounts, or start the controller that creates them.
   static void withServiceAccounts();
-  // A second one beside it, for what is compared with a peer that must not see the same pods.
+  // Returns a second control plane, to compare two programs that must not see each other's pods.
   static ControlPlane& beside();
 
   ~ControlPlane();
   ControlPlane(const ControlPlane&) = delete;
   ControlPlane& operator=(const ControlPlane&) = delete;
 
-  // 37 when the server is of Kubernetes 1.37.
+  // Returns the server's minor version, such as 37 for Kubernetes 1.37.
   [[nodiscard]] int minor();
 
-  // Kubeconfig file of system:masters: for what the test itself does, never for the program under
-  // test.
+  // Returns a kubeconfig file for system:masters. Use it for the test's own requests, never for the
+  // program under test.
   [[nodiscard]] std::string adminKubeconfig() const;
-  // Kubeconfig file of a user with a client certificate. "stowage-scheduler" and "stowage-operator"
-  // have the rights of tests/controlplane/manifests/*-rbac.yaml, everybody else has none.
+  // Returns a kubeconfig file with a client certificate for `user`. "stowage-scheduler" and
+  // "stowage-operator" have the permissions in tests/controlplane/manifests/*-rbac.yaml. Other
+  // users have none.
   std::string identity(const std::string& user);
-  // A fresh token of a service account.
+  // Creates a token for a service account.
   std::string token(const std::string& ns, const std::string& service_account);
   // Lets user "stowage-scheduler" hold its lease in `ns` (it always may in kube-system).
   void allowLeases(const std::string& ns);
 
-  // A new namespace, named after the running test. Its pods are deleted when the test ends.
+  // Creates a namespace that is named after the running test. Its pods are deleted when the test
+  // ends.
   std::string namespaceForTest();
 
-  // kubectl as the administrator; output is standard output and error together.
+  // Runs kubectl as the administrator. The output combines standard output and standard error.
   [[nodiscard]] CommandResult kubectl(const std::vector<std::string>& arguments);
   [[nodiscard]] CommandResult kubectlWithInput(const std::vector<std::string>& arguments,
                                                const std::string& input);
   [[nodiscard]] const std::string& kubectlPath() const { return kubectl_; }
-  // kubectl with another kubeconfig.
+  // Runs kubectl with the given kubeconfig.
   [[nodiscard]] CommandResult kubectlAs(const std::string& kubeconfig,
                                         const std::vector<std::string>& arguments);
 
   [[nodiscard]] std::string url() const;     // https://127.0.0.1:PORT
-  [[nodiscard]] std::string caFile() const;  // PEM
-  // What the administrator shows to the server (PEM), for clients other than kubectl.
+  [[nodiscard]] std::string caFile() const;  // Returns the path of a PEM file.
+  // These return the paths of the administrator's PEM certificate and key, for clients other than
+  // kubectl.
   [[nodiscard]] std::string adminCertificate() const;
   [[nodiscard]] std::string adminKey() const;
-  // Of kube-scheduler, for its configuration; there before it is started.
+  // Returns kube-scheduler's kubeconfig file, which is available before kube-scheduler starts.
   std::string kubeSchedulerKubeconfig();
-  [[nodiscard]] std::string auditLog() const;  // one JSON event a line, written before each answer
+  // Returns the path of the audit log. The server writes one JSON event per line before it
+  // responds.
+  [[nodiscard]] std::string auditLog() const;
   [[nodiscard]] std::string logDir() const;
 
-  // An outage: SIGKILL to the API server; etcd goes on.
+  // Simulates an outage by sending SIGKILL to the API server. etcd keeps running.
   void killApiServer();
-  // Back on the same port and data; ready when it returns.
+  // Restarts the API server with the same port and data, and waits until it is ready.
   void restartApiServer();
-  // Some controllers of the real kube-controller-manager ("a,b"), with more flags of its own, and
-  // its end. Without a call there is none.
+  // Starts the real kube-controller-manager with a comma-separated list of controllers and any
+  // additional flags.
   void startControllers(const std::string& controllers, const std::vector<std::string>& flags = {});
   void stopControllers();
-  // The real kube-scheduler with that configuration file and rights of its own, and its end.
-  // Without a file: its default configuration, for pods of default-scheduler.
+  // Starts the real kube-scheduler with its own permissions. Without a configuration file it uses
+  // its defaults, and schedules the pods of default-scheduler.
   void startKubeScheduler(const std::string& config_file = {});
   void stopKubeScheduler();
-  // A new serving certificate of the same CA; the server takes it over within seconds.
+  // Issues a new serving certificate from the same CA. The server loads it within seconds.
   void rotateServingCertificate();
 
-  // A file with that text in TMPDIR, gone with the object.
+  // A file in TMPDIR with the given text. The destructor deletes it.
   class TempFile {
    public:
     explicit TempFile(const std::string& text);
@@ -106,9 +113,9 @@ class ControlPlane {
   std::string dir_;
   std::string kubectl_;
   std::map<std::string, std::string> identities_;
-  std::vector<std::string> namespaces_;  // of the running test
+  std::vector<std::string> namespaces_;  // The running test has created these.
   int namespace_count_ = 0;
-  int minor_ = 0;  // 0: not asked yet
+  int minor_ = 0;  // It is 0 until minor() has asked the server.
 };
 
 }  // namespace stowage::testing

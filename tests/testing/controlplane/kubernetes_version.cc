@@ -31,8 +31,8 @@ int minorOf(const std::string& version) {
 
 std::string inWordsOf(int minor, std::string text) {
   if (minor >= 37) return text;
-  // Successful preemption has no words of its own, and DynamicResources has some whenever it has
-  // nothing to do.
+  // Before 1.37, the message does not mention a successful preemption, and DynamicResources adds a
+  // remark whenever it has no claims to deallocate.
   static const std::regex kSuccess(
       " preemption: found a potential placement for pod on node [^ ]+, preempting [0-9]+ victims");
   static const std::regex kPreemption("\\. preemption: ");

@@ -1,19 +1,19 @@
-// The Kubernetes version that tests run on, and what kube-scheduler of a version says. Pure, but
-// for the environment and tests/controlplane/go.mod.
+// Helpers for the Kubernetes version that the tests run on, and for kube-scheduler's messages in
+// that version. They read only the environment and tests/controlplane/go.mod.
 #pragma once
 
 #include <string>
 
 namespace stowage::testing {
 
-// K8S of the environment; without it, what go.mod names: "1.37.3".
+// Returns the environment variable K8S, or else the version in go.mod, such as "1.37.3".
 std::string kubernetesVersion();
 std::string defaultKubernetesVersion();
-// 37 of "1.37.3" and "v1.37.3"; 0 of what is no version.
+// Returns 37 for "1.37.3" or "v1.37.3", and 0 if the text is not a version.
 int minorOf(const std::string& version);
 
-// A FailedScheduling text of kube-scheduler 1.37 in the words of 1.`minor`. Tests hold such texts
-// as 1.37 writes them.
+// Converts a FailedScheduling message of kube-scheduler 1.37 to the wording of 1.`minor`. Tests
+// write their expected messages in the wording of 1.37.
 std::string inWordsOf(int minor, std::string text);
 
 }  // namespace stowage::testing

@@ -65,7 +65,7 @@ void addName(X509_NAME* name, const char* field, const std::string& value) {
                              reinterpret_cast<const unsigned char*>(value.c_str()), -1, -1, 0);
 }
 
-// An unsigned certificate with a random serial number.
+// Returns an unsigned certificate with a random serial number.
 CertPtr blank(EVP_PKEY* key, const std::string& common_name, const std::string& organisation) {
   CertPtr cert(X509_new());
   STOWAGE_CHECK(cert != nullptr, "test certificate");

@@ -1,5 +1,5 @@
-// TestAuthority: a certificate authority in memory (EC P-256 keys), for tests of TLS. Nothing comes
-// from or goes to disk. Mistakes end the test program. Not thread safe.
+// TestAuthority is an in-memory certificate authority with EC P-256 keys, for TLS tests. It uses no
+// files, and aborts the test program on errors. Not thread safe.
 #pragma once
 
 #include <memory>
@@ -16,10 +16,13 @@ struct TestCertificate {
 class TestAuthority;
 
 struct AuthorityOptions {
-  const TestAuthority* issuer = nullptr;  // an intermediate authority of this one; none: a root
-  const TestAuthority* key_of = nullptr;  // the same key as this one's, as after a renewal
-  bool key_identifiers = true;  // in its own certificate and, with the serial, in those it signs
-  bool may_sign = true;         // false: CA:FALSE
+  const TestAuthority* issuer = nullptr;  // If this is null, the authority is a root CA.
+  // If set, the authority reuses the key of that one, as after a renewal.
+  const TestAuthority* key_of = nullptr;
+  // Adds key identifiers to the authority's certificate, and adds them with the issuer's serial
+  // number to the certificates that it signs.
+  bool key_identifiers = true;
+  bool may_sign = true;  // If false, the certificate has CA:FALSE.
   bool expired = false;
 };
 
@@ -31,10 +34,11 @@ class TestAuthority {
   TestAuthority& operator=(const TestAuthority&) = delete;
 
   [[nodiscard]] const std::string& pem() const;
-  // A server's certificate for these DNS names and IP addresses, valid from an hour ago for a day.
+  // Issues a server certificate for these DNS names and IP addresses. It is valid from an hour ago
+  // until a day from now.
   [[nodiscard]] TestCertificate server(const std::vector<std::string>& names,
                                        bool expired = false) const;
-  // A client's: common name is the user, organisation the group.
+  // Issues a client certificate with the user as its common name and the group as its organisation.
   [[nodiscard]] TestCertificate client(const std::string& user,
                                        const std::string& group = {}) const;
 

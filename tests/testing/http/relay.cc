@@ -51,7 +51,7 @@ class Relay::Impl {
     }
   }
 
-  // The port to go to, after the client's request if there is one; 0: give up.
+  // Returns the port to forward to, or 0 on failure. A proxy reads it from the client's request.
   int targetOf(Wire& client, std::string& early) {
     if (kind_ == Kind::kFixed) return target_port_;
     return kind_ == Kind::kSocks5Proxy ? socksTarget(client, early) : httpTarget(client, early);
@@ -74,7 +74,7 @@ class Relay::Impl {
     return std::stoi(where.substr(where.rfind(':') + 1));
   }
 
-  // RFC 1928; with a password when the client offers one (RFC 1929).
+  // Implements RFC 1928, and password authentication (RFC 1929) if the client offers it.
   int socksTarget(Wire& client, std::string& early) {
     const auto take = [&](std::size_t count) {
       while (early.size() < count && client.read(early, kRequestLimit) == Wire::End::kData) {
@@ -137,7 +137,8 @@ class Relay::Impl {
     open_.erase(number);
   }
 
-  // Waits as long as the relay is stalled, and for the delay; false at the end.
+  // Waits until the relay is not stalled, and then for the delay. Returns false if the relay is
+  // stopping.
   bool mayPass() {
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [&] { return stopping_ || !stalled_; });

@@ -1,7 +1,6 @@
-// Relay: something between client and server that passes bytes on, and on command does not: it
-// cuts, delays and stalls. Either to one fixed port, or a proxy that is told where: an HTTP proxy
-// by CONNECT, a SOCKS5 proxy by its own protocol. It goes to that port of 127.0.0.1, whatever the
-// host. Thread safety: all methods from any thread.
+// Relay forwards bytes between a client and a server, and lets a test cut, delay or stall the
+// connections. It forwards to a fixed port, or acts as an HTTP CONNECT or SOCKS5 proxy. A proxy
+// ignores the requested host, and connects to the requested port on 127.0.0.1. Thread safe.
 #pragma once
 
 #include <chrono>
@@ -14,7 +13,7 @@ namespace stowage::testing {
 class Relay {
  public:
   enum class Kind { kFixed, kHttpProxy, kSocks5Proxy };
-  // To 127.0.0.1:target_port when kFixed.
+  // `target_port` is used only with kFixed.
   explicit Relay(Kind kind, int target_port = 0);
   ~Relay();
   Relay(const Relay&) = delete;
@@ -22,19 +21,20 @@ class Relay {
 
   [[nodiscard]] int port() const;
   [[nodiscard]] std::string url() const { return "http://127.0.0.1:" + std::to_string(port()); }
-  // "host:port" of each request to connect so far.
+  // Returns the "host:port" of each proxy request so far.
   [[nodiscard]] std::vector<std::string> connects() const;
-  // Who asked, in the same order: Proxy-Authorization, or "user:password" of SOCKS5; "": nobody.
+  // Returns the credentials of each proxy request: the Proxy-Authorization header, "user:password"
+  // for SOCKS5, or an empty string if there were none.
   [[nodiscard]] std::vector<std::string> logins() const;
   [[nodiscard]] int connectionCount() const;
 
   // Nothing passes while stalled; connections stay open.
   void stall(bool on);
-  // Every piece passes this much later.
+  // Delays every chunk of data by this time.
   void delay(std::chrono::milliseconds by);
-  // Ends all connections of now; new ones are served.
+  // Closes all open connections. New connections are still accepted.
   void cut();
-  // New connections are closed at once while refused.
+  // While this is on, new connections are closed at once.
   void refuse(bool on);
 
  private:

@@ -27,14 +27,14 @@ constexpr Milliseconds kReadLimit{600'000};
 
 using ContextPtr = std::shared_ptr<SSL_CTX>;
 
-// The certificates after the first, which the server sends along.
+// Makes the server send all certificates after the first one as its chain.
 void sendChain(SSL_CTX* context, const std::string& pem) {
   BIO* bio = BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()));
   X509_free(PEM_read_bio_X509(bio, nullptr, nullptr, nullptr));
   while (X509* cert = PEM_read_bio_X509(bio, nullptr, nullptr, nullptr)) {
     SSL_CTX_add0_chain_cert(context, cert);
   }
-  ERR_clear_error();  // the end of the text
+  ERR_clear_error();  // Reaching the end of the PEM text leaves an error in OpenSSL's queue.
   BIO_free(bio);
 }
 
@@ -216,7 +216,8 @@ class ScriptedServer::Impl {
   }
 
   void serve(int fd, int number) {
-    // OpenSSL writes without MSG_NOSIGNAL; the signal must not hide what clients do about theirs.
+    // OpenSSL writes without MSG_NOSIGNAL. SIGPIPE is blocked only in this thread, so that tests
+    // still notice a client that fails to handle it.
     sigset_t pipe;
     sigemptyset(&pipe);
     sigaddset(&pipe, SIGPIPE);
@@ -325,8 +326,8 @@ class ScriptedServer::Impl {
   std::vector<ReceivedRequest> requests_;
   int connections_ = 0;
   int open_count_ = 0;
-  std::map<int, Wire*> open_;         // those that can be cut, by number
-  std::vector<std::thread> threads_;  // added to by acceptor_ only, under mutex_
+  std::map<int, Wire*> open_;         // The open connections, by their number.
+  std::vector<std::thread> threads_;  // Only acceptor_ adds to this, while it holds mutex_.
   std::thread acceptor_;
 };
 

@@ -1,6 +1,6 @@
-// ScriptedServer: a real HTTP/1.1 server on loopback, plain or TLS, whose every answer is written
-// by the test, down to where the bytes are cut. For the error paths of clients that a real API
-// server never shows on demand.
+// ScriptedServer is a real HTTP/1.1 server on loopback, with or without TLS. The test scripts every
+// response, including how its bytes are split. This covers client error paths that a real API
+// server cannot trigger on demand.
 //
 //   ScriptedServer server;
 //   server.enqueue(answerJson(200, R"({"kind":"PodList"})"));        // first request
@@ -11,8 +11,8 @@
 //   });
 //   server.onRequest(answerJson(404, "{}"));                         // all others
 //
-// Each connection has a thread of its own, so handlers may block; every blocking call of Reply
-// returns at once when the server is destroyed. Thread safety: all methods from any thread.
+// Each connection has its own thread, so handlers may block. Every blocking call of Reply returns
+// at once when the server is destroyed. Thread safe.
 #pragma once
 
 #include <chrono>
@@ -30,17 +30,17 @@ namespace stowage::testing {
 
 struct ReceivedRequest {
   std::string method;
-  std::string target;                                        // as sent, with query
-  std::vector<std::pair<std::string, std::string>> headers;  // names in lower case
+  std::string target;                                        // It includes the query.
+  std::vector<std::pair<std::string, std::string>> headers;  // The names are in lower case.
   std::string body;
-  int connection = 0;       // 0 for the first accepted connection, and so on
-  int on_connection = 0;    // 0 for the first request of its connection
-  std::string client;       // common name of the client's certificate
-  std::string sni;          // name that the client asked for
-  std::string tls_version;  // "" over plain TCP
+  int connection = 0;       // Connections are numbered from 0 in the order of acceptance.
+  int on_connection = 0;    // The requests of each connection are numbered from 0.
+  std::string client;       // The common name in the client's certificate.
+  std::string sni;          // The server name that the client requested.
+  std::string tls_version;  // It is empty without TLS.
   bool tls_resumed = false;
 
-  // The first value of a header given in lower case, "" without.
+  // Returns the first value of the header, or an empty string. The name must be in lower case.
   [[nodiscard]] std::string header(std::string_view lower_name) const;
   [[nodiscard]] int headerCount(std::string_view lower_name) const;
 };
@@ -49,25 +49,25 @@ using Headers = std::vector<std::pair<std::string, std::string>>;
 
 class Wire;
 
-// What a handler can do to answer. A handler that returns without ending the answer leaves the
-// connection open for the next request only if the answer was complete.
+// A handler writes its response through a Reply. The connection can serve another request only if
+// the handler has written a complete response.
 class Reply {
  public:
   explicit Reply(Wire& wire) : wire_(wire) {}
-  // A whole answer with Content-Length.
+  // Sends a complete response with Content-Length.
   void send(int status, const Headers& headers, std::string_view body);
   void json(int status, std::string_view body, const Headers& headers = {});
-  // Bytes as they are; for broken or half answers.
+  // Sends the bytes unchanged, for malformed or partial responses.
   bool raw(std::string_view bytes);
   void startChunked(int status, const Headers& headers = {});
   bool chunk(std::string_view data);
   void endChunks();
-  // Ends the connection: orderly, or so that the client sees a reset.
+  // close() shuts the connection down cleanly. With reset(), the client sees a connection reset.
   void close();
   void reset();
-  // Waits; false when the server stops meanwhile.
+  // Sleeps for `time`. Returns false if the server stops in the meantime.
   [[nodiscard]] bool pause(std::chrono::milliseconds time) const;
-  // Waits until the client closes its end (or the server stops); true when it did.
+  // Waits until the client closes the connection, and returns whether it did.
   bool waitForClientToClose(std::chrono::milliseconds limit = std::chrono::seconds(30));
 
  private:
@@ -76,21 +76,21 @@ class Reply {
 
 using Handler = std::function<void(const ReceivedRequest&, Reply&)>;
 
-// Frequent handlers.
+// These handlers cover the common cases.
 Handler answerJson(int status, std::string body, Headers headers = {});
-// A `Status` object of the API with this reason.
+// Responds with a Kubernetes `Status` object that has this reason.
 Handler answerStatus(int status, std::string reason, std::string message = "scripted",
                      Headers headers = {});
 Handler closeWithoutAnswer();
 Handler resetWithoutAnswer();
-// Takes the request and never answers.
+// Reads the request and never responds.
 Handler stall();
 
 struct ServerOptions {
   bool ipv6 = false;
-  bool everywhere = false;             // at 127.0.0.2, too, and the like; IPv4 only
-  std::optional<TestCertificate> tls;  // none: plain TCP
-  std::string client_ca_pem;           // not empty: a client certificate of this CA is required
+  bool everywhere = false;             // Listens on all IPv4 addresses, such as 127.0.0.2.
+  std::optional<TestCertificate> tls;  // If unset, the server uses plain TCP.
+  std::string client_ca_pem;           // If set, clients need a certificate from this CA.
   bool only_tls11 = false;
 };
 
@@ -103,18 +103,19 @@ class ScriptedServer {
 
   [[nodiscard]] int port() const;
   [[nodiscard]] std::string portText() const { return std::to_string(port()); }
-  // "http://127.0.0.1:1234" or with https and [::1].
+  // Returns a URL such as "http://127.0.0.1:1234" or "https://[::1]:1234".
   [[nodiscard]] std::string url() const;
 
-  // The answer to the next request that has none yet, in order.
+  // Queues a handler for one request. Handlers are used in the order in which they were queued.
   void enqueue(Handler handler);
-  // The answer to requests beyond the queue; 404 until set.
+  // Sets the handler for requests that arrive while the queue is empty. The default responds with
+  // 404.
   void onRequest(Handler handler);
 
   [[nodiscard]] std::vector<ReceivedRequest> requests() const;
   [[nodiscard]] std::size_t requestCount() const;
   [[nodiscard]] int connectionCount() const;
-  // False when there are fewer than `count` requests (connections) after `limit`.
+  // Waits for `count` requests, and returns false if they have not arrived within `limit`.
   [[nodiscard]] bool waitForRequests(
       std::size_t count, std::chrono::milliseconds limit = std::chrono::seconds(10)) const;
   // Waits until no connection is open any more.
@@ -123,7 +124,7 @@ class ScriptedServer {
 
   // New connections see this certificate from now on.
   void rotate(const TestCertificate& certificate, const std::string& client_ca_pem = {});
-  // Cuts every open connection, as a server that dies does.
+  // Closes every open connection, as if the server had crashed.
   void cutConnections();
 
  private:

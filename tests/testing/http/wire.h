@@ -13,7 +13,7 @@ struct ssl_st;
 
 namespace stowage::testing {
 
-// A flag that poll() can wait on. raise() from any thread.
+// A flag that poll() can wait on. Any thread may call raise().
 class StopSignal {
  public:
   StopSignal();
@@ -36,7 +36,7 @@ class Listener {
   Listener(const Listener&) = delete;
   Listener& operator=(const Listener&) = delete;
   [[nodiscard]] int port() const { return port_; }
-  // A connection's descriptor, or -1 when `stop` was raised.
+  // Returns the descriptor of the next connection, or -1 if `stop` was raised.
   [[nodiscard]] int accept(const StopSignal& stop) const;
 
  private:
@@ -53,41 +53,43 @@ class Wire {
   Wire(const Wire&) = delete;
   Wire& operator=(const Wire&) = delete;
 
-  // Server side of a TLS handshake; false when the client broke it off.
+  // Performs the server side of a TLS handshake. Returns false if the client aborted it.
   bool accept(ssl_ctx_st* context);
-  // Common name of the client's certificate, "" without.
+  // Returns the common name in the client's certificate, or an empty string if there is none.
   [[nodiscard]] std::string peerName() const;
-  // "TLSv1.3" and the name that the client asked for, "" without TLS.
+  // These return the protocol version, such as "TLSv1.3", and the server name that the client
+  // requested. Both are empty without TLS.
   [[nodiscard]] std::string tlsVersion() const;
   [[nodiscard]] std::string sniName() const;
   [[nodiscard]] bool sessionReused() const;
 
-  // Appends what comes next to `to`; waits at most `limit`.
+  // Waits at most `limit` for data, and appends it to `to`.
   End read(std::string& to, std::chrono::milliseconds limit);
   bool write(std::string_view data);
-  // Waits until the peer closes or `limit` passes; true when it closed. Discards what it sends.
+  // Discards incoming data until the peer closes or `limit` passes. Returns whether the peer
+  // closed.
   bool waitForClose(std::chrono::milliseconds limit);
-  // Waits for `time` to pass; false when stopped.
+  // Sleeps for `time`. Returns false if the server is stopped first.
   [[nodiscard]] bool pause(std::chrono::milliseconds time) const;
   void close();
   // Closes so that the peer sees "connection reset".
   void reset();
-  // Ends both directions, from any thread; close() is left to the owner.
+  // Shuts down both directions. Any thread may call this, but the owner must still call close().
   void shutDown();
   [[nodiscard]] bool closed() const { return fd_ < 0; }
   [[nodiscard]] int fd() const { return fd_; }
 
  private:
-  // Waits for poll events; kData when they are there.
+  // Waits for the poll events, and returns kData if they occur.
   [[nodiscard]] End wait(short events, std::chrono::milliseconds limit) const;
 
-  std::mutex mutex_;  // fd_ changes under it, and is read under it by shutDown()
+  std::mutex mutex_;  // It guards changes of fd_, and the read in shutDown().
   int fd_;
   const StopSignal& stop_;
   ssl_st* ssl_ = nullptr;
 };
 
-// Connects to 127.0.0.1:port; -1 when refused.
+// Connects to 127.0.0.1:port. Returns -1 if the connection is refused.
 int connectTo(int port);
 
 }  // namespace stowage::testing

@@ -1,5 +1,5 @@
-// Where the checkout and this build of it lie. A library of its own, and no macro: what else a test
-// is made of does not depend on the place, and ccache serves it in any clone. Thread safe.
+// These functions locate files in the source and build directories. The paths are compiled only
+// into this library, so that ccache can reuse all other test objects in any clone. Thread safe.
 #pragma once
 
 #include <string>
@@ -7,9 +7,9 @@
 
 namespace stowage::testing {
 
-// "docs/reference/metrics.md" in full.
+// Returns the absolute path of a source file, such as "docs/reference/metrics.md".
 std::string sourcePath(std::string_view file);
-// "cmd/operator/stowage-operator" in full.
+// Returns the absolute path of a built file, such as "cmd/operator/stowage-operator".
 std::string builtPath(std::string_view file);
 
 }  // namespace stowage::testing

@@ -108,7 +108,7 @@ CommandResult runCommand(const std::vector<std::string>& argv, const std::string
                          std::chrono::seconds limit) {
   std::array<int, 2> out_pipe{};
   if (pipe2(out_pipe.data(), O_CLOEXEC) != 0) die("pipe", argv[0]);
-  // Input through an unlinked file: no deadlock between two full pipes, whatever its size.
+  // The input comes from an unlinked file, because large input could deadlock two full pipes.
   std::string name = "/tmp/stowage-input-XXXXXX";
   const int in = mkostemp(name.data(), O_CLOEXEC);
   if (in < 0) die("mkostemp", name);

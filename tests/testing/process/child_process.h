@@ -1,6 +1,6 @@
-// ChildProcess: a program under test: started with arguments and a log file, signalled, waited for,
-// and never left behind: the destructor kills it, and the kernel does when the test program dies.
-// Not thread safe.
+// ChildProcess runs a program under test and writes its output to a log file. The child never
+// outlives the test: the destructor kills it, and the kernel does so if the test program dies. Not
+// thread safe.
 #pragma once
 
 #include <sys/types.h>
@@ -13,8 +13,8 @@
 namespace stowage::testing {
 
 struct CommandResult {
-  int exit_code = -1;  // 128 + signal when killed by one
-  std::string output;  // standard output and error together
+  int exit_code = -1;  // If a signal killed the program, this is 128 + the signal's number.
+  std::string output;  // It combines standard output and standard error.
 };
 
 class ChildProcess {
@@ -28,7 +28,8 @@ class ChildProcess {
   ChildProcess& operator=(const ChildProcess&) = delete;
 
   void signal(int number);
-  // Exit code (128 + signal when killed), or nullopt when it still runs after `limit`.
+  // Returns the exit code (128 + the signal's number if killed), or nullopt if the child still runs
+  // after `limit`.
   std::optional<int> waitExit(std::chrono::milliseconds limit);
   [[nodiscard]] bool running();
   [[nodiscard]] pid_t pid() const { return pid_; }
@@ -44,13 +45,13 @@ class ChildProcess {
 CommandResult runCommand(const std::vector<std::string>& argv, const std::string& input = {},
                          std::chrono::seconds limit = std::chrono::seconds(120));
 
-// Asks `condition` every `period` until it is true; false after `limit`. The one place where tests
-// wait for something outside the process.
+// Polls `condition` every `period` until it is true, and returns false after `limit`. Tests use
+// this function whenever they wait for something outside the process.
 template <typename Condition>
 bool waitFor(Condition&& condition, std::chrono::milliseconds limit,
              std::chrono::milliseconds period = std::chrono::milliseconds(50));
 
-// Implementation detail of waitFor: pauses the calling thread between two looks.
+// Sleeps between two polls. Only waitFor() should call this.
 void pauseBetweenLooks(std::chrono::milliseconds period);
 
 template <typename Condition>

@@ -1,4 +1,4 @@
-// playDrainStory(): plays the evictors and the faults of a story on a ModelCluster.
+// Implements playDrainStory(), which runs the drains and faults of a DrainStory on a ModelCluster.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -37,7 +37,7 @@ class DrainPlayer {
     cluster_.setNode(makeNode(name).cpu(std::to_string(slots)).memory("64Gi"));
   }
   void cordon(const Symbol& name, bool cordoned);
-  // Returns whether it is `time`, and makes sure that the clock stops there.
+  // Returns whether the clock is at `time`. If `time` lies ahead, the clock will stop there.
   bool isAt(int time) {
     if (time > now_) next_ = std::min(next_, time);
     return time == now_;
@@ -128,7 +128,7 @@ void DrainPlayer::injectFault() {
   if (story_.fault == Fault::kLateWatch && (isAt(number) || isAt(0)))
     cluster_.watches_frozen = now_ == 0;
   if (story_.fault != Fault::kNewLeader) return;
-  // The other replica answers at once, and leads when the Lease has expired.
+  // The other replica serves the webhook at once, but leads only after the Lease has expired.
   if (isAt(number)) {
     cluster_.killLeader();
     cluster_.rebalancer_hangs = true;
@@ -157,7 +157,8 @@ void DrainPlayer::evict(Evictor& evictor) {
       unreported_.insert(pod.object->meta.uid);
     }
   }
-  // A drain that a budget blocks for good would otherwise take most of the test's time.
+  // Retries slow down once nothing changes. Otherwise a drain that a PodDisruptionBudget blocks
+  // forever would take most of the test's time.
   evictor.next_attempt += now_ - last_change_ > 120 ? std::max(story_.retry, 60) : story_.retry;
   isAt(evictor.next_attempt);
   if (std::ranges::all_of(evictors_, &Evictor::has_succeeded)) outcome_.drained_at = now_;
@@ -172,7 +173,7 @@ void DrainPlayer::endDrain(const Evictor& evictor) {
     note(evictor.node.view(), "is switched off");
     if (story_.ending == kDeleteNode) cluster_.removeNodeObject(evictor.node);
   }
-  // The node controller and the garbage collector of pods need this long to notice.
+  // These delays model how long the node controller and the pod garbage collector take to react.
   if (story_.ending == kSwitchOff && isAt(time + 50)) cluster_.setReachable(evictor.node, false);
   if (story_.ending == kSwitchOff) isAt(time + 350);
   if (story_.ending == kDeleteNode && isAt(time + 60)) cluster_.removeNode(evictor.node);
@@ -202,7 +203,8 @@ void DrainPlayer::observe() {
     seen.outages += seen.is_down && !was_down ? 1 : 0;
     seen.has_replicas = std::cmp_greater_equal(
         std::ranges::count_if(workload.members, &ModelPod::ready), workload.replicas);
-    // An evicted policy engine still admits the replacements of the same second.
+    // The flag changes only at the end of a step, so an evicted policy engine still admits the pods
+    // that are created in the same second.
     if (story_.workloads[i].kind == Kind::kPolicyEngine) cluster_.admission_down = seen.is_down;
   }
 }
@@ -240,8 +242,8 @@ DrainOutcome DrainPlayer::play() {
     }
     cluster_.settle();
     observe();
-    // The leader's next step follows a second after a write, and the retry of a failed one after
-    // two.
+    // The leader takes its next step one second after a write, and retries a failed write after two
+    // seconds.
     if (cluster_.patches != patches) isAt(now_ + 1);
     if (cluster_.failed_patch > patches && cluster_.failed_patch <= cluster_.patches)
       last_change_ = now_;

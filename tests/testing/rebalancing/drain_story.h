@@ -1,6 +1,7 @@
-// A DrainStory is a small cluster, an evictor and a fault, all drawn from a seed before anything is
-// played. The twin test plays it with and without Stowage. All times are seconds after the first
-// cordon. The nodes a and b can be drained, and c stays.
+// A DrainStory is a random test scenario: a small cluster, a client that drains nodes (the evictor)
+// and a fault. It is generated from a seed before it runs, so that twin_test.cc can run the same
+// scenario with and without Stowage. All times are seconds after the first cordon. Only the nodes a
+// and b are drained, never c.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +21,12 @@ struct DrainStory {
     kRollout,
     kBrokenRollout,
     kPolicyEngine,  // No other pod can be created or patched while it is down.
-    kZoneSpread,    // Its spread constraint keeps a second pod off all open nodes.
+    kZoneSpread,    // Its spread constraint keeps a second pod off all schedulable nodes.
   };
   enum class Budget : std::uint8_t { kNone, kOneUnavailable, kBlocking };
   struct Workload {
     Kind kind = Kind::kPlain;
-    std::string nodes;  // It has a letter for each replica.
+    std::string nodes;  // Each letter names the node of one replica.
     Budget budget = Budget::kNone;
     int start = 0;
     int stop = 0;
@@ -49,22 +50,25 @@ struct DrainStory {
   bool one_by_one = false;
   int retry = 0;
   std::optional<int> timeout;
-  Ending ending = Ending::kNothing;  // It follows the timeout, even if the drain has succeeded.
+  // This happens after the timeout, even if the drain has succeeded.
+  Ending ending = Ending::kNothing;
   int ending_delay = 0;
   std::optional<int> second_drain;  // When the drain of node b begins.
   Fault fault = Fault::kNone;
   int fault_number =
-      0;  // The watch's delay, the number of the call or write, or when the leader dies.
+      0;  // Depending on the fault: a delay, the number of a call or write, or a time.
 
   [[nodiscard]] bool removesMachines() const { return timeout && ending >= Ending::kDeleteNode; }
 };
 
 DrainStory drawDrainStory(std::uint64_t seed);
 std::string describe(const DrainStory& story);
-// Returns the stories that lack one workload or one complication of this one.
+// Returns the simpler scenarios that omit one workload or one complication, for shrinking a
+// failure.
 std::vector<DrainStory> simplerStories(const DrainStory& story);
 
-// What a user sees. It comes from API objects and from the model, and from no rule of the product.
+// The outcome as a user would see it. It is derived from API objects and the model, without using
+// the product's logic.
 struct DrainOutcome {
   struct Workload {
     int outages = 0;

@@ -50,7 +50,7 @@ bool Invariants::isRecent(const Move& move) const {
   return cluster_.clock.wallNow() - move.at < cluster_.config.rebalancing.move_timeout;
 }
 
-// By the evicted pod or its replacement.
+// Finds a move by the UID of the evicted pod or of its replacement.
 const Invariants::Move* Invariants::runningMoveOf(const Symbol& uid) const {
   for (const Move& move : moves_) {
     if (isRecent(move) && (move.pod->meta.uid == uid || move.replacement == uid)) return &move;
@@ -166,7 +166,8 @@ void Invariants::checkLimits(const ModelPod& pod) {
   require(std::ssize(emptied) < settings.max_empty_nodes, "R9: maxEmptyNodes");
 }
 
-// Pods that wait need the node anyway, or the nodes whose pods move cost more than it.
+// An empty node may receive pods if pending pods need it anyway, or if the nodes that are being
+// emptied cost more than it does.
 bool Invariants::mayBeFilled(const Symbol& empty) const {
   for (const auto& kept : cluster_.plan().kept) {
     if (kept.node == empty && kept.cause == "WaitingPod") return true;
@@ -225,7 +226,8 @@ void Invariants::evicting(const ModelPod& pod) {
   readEndedMoves();
   const Symbol to = reservedFor(pod);
   require(!to.empty(), "R1: no reservation", pod.object->meta.name);
-  // Watches that are behind show the leader other nodes and namespaces. Promises still judges.
+  // With stale watches the leader sees outdated nodes and namespaces, so these checks are skipped.
+  // The Promises checker still runs.
   if (!cluster_.watches_frozen) {
     checkReservations(pod.node());
     checkPod(pod);
@@ -254,11 +256,11 @@ void Invariants::binding(const ModelPod& pod, const Symbol& node) {
   }
 }
 
-// Only delayed binds and the reservations of evicted pods may be in the way. The evicted pods
-// themselves may not.
+// If a node has free capacity, only delayed bindings and reservations for evicted pods may make a
+// pod unschedulable. The capacity of the evicted pods themselves counts as free.
 void Invariants::unschedulable(const ModelPod& pod) {
   ++unschedulable_pods;
-  // A reservation does not give way while its pod may have been evicted.
+  // After an unanswered call, the pod may have been evicted, so its reservation must stay.
   if (cluster_.clock.wallNow() - unanswered_ < minutes(3)) return;
   for (const auto& [name, node] : cluster_.nodes) {
     std::int64_t free = cluster_.freeCpu(name);
@@ -269,7 +271,7 @@ void Invariants::unschedulable(const ModelPod& pod) {
           moves_, [&](const Move& move) { return uid == move.pod->meta.uid.str() + "/move"; });
       if ((uid.ends_with("/move") && !begun) || held->meta.uid == pod.object->meta.uid) continue;
       free -= cpuOf(held);
-      // Rules select by label, so also the pods of a controller that was recreated.
+      // Constraints select pods by label, so they also match the pods of a recreated controller.
       beside_sibling |= *held->meta.labels.find("app") == *pod.object->meta.labels.find("app");
     }
     for (const ModelPod* other : cluster_.podsOn(name)) {

@@ -1,6 +1,6 @@
-// Invariants: checks R1 to R10 of docs/reference/move-guarantees.md. It shares no rule
-// and no arithmetic with the product, and so knows only what stories use: cpu, zones, and rules of
-// a pod about its own workload. Not thread safe.
+// Invariants checks the rules R1 to R10 of docs/reference/move-guarantees.md. It is independent of
+// the product's code, and therefore supports only what the random scenarios use: CPU, zones, and
+// constraints between the pods of one workload. Not thread safe.
 #pragma once
 
 #include <map>
@@ -24,7 +24,7 @@ class Invariants : public ModelObserver {
   void unschedulable(const ModelPod& pod) override;
   void preempting(const ModelPod& preemptor) override;
   void settled() override;
-  // No room may be reserved now.
+  // Records a violation if any capacity is still reserved for a move.
   void expectNothingHeld();
   void require(bool holds, const std::string& rule, const Symbol& about = {});
 
@@ -39,9 +39,9 @@ class Invariants : public ModelObserver {
     const ModelWorkload* workload = nullptr;
     Symbol to;
     base::WallTime at;
-    Symbol replacement = {};  // uid
+    Symbol replacement = {};  // The UID of the replacement pod.
     bool bound = false;
-    bool ended = false;  // by the published plan
+    bool ended = false;  // The published plan shows that the move has ended.
   };
   [[nodiscard]] Symbol reservedFor(const ModelPod& pod) const;
   [[nodiscard]] const Move* runningMoveOf(const Symbol& uid) const;
@@ -59,10 +59,10 @@ class Invariants : public ModelObserver {
 
   ModelCluster& cluster_;
   base::WallTime leads_since_ = cluster_.clock.wallNow();
-  std::vector<Move> moves_;                // of the present leader
-  std::set<Symbol> tried_;                 // uids
-  std::vector<base::WallTime> evictions_;  // that the leader must know of
-  base::WallTime unanswered_ = {};         // when a call last could get no answer
+  std::vector<Move> moves_;                // The moves of the current leader.
+  std::set<Symbol> tried_;                 // The UIDs of pods whose dry-run eviction has passed.
+  std::vector<base::WallTime> evictions_;  // The evictions that the leader must know about.
+  base::WallTime unanswered_ = {};         // The last time at which calls could go unanswered.
 };
 
 }  // namespace stowage::testing

@@ -122,7 +122,7 @@ ModelPod& ModelCluster::createPod(ModelWorkload& workload, const Symbol& running
   while (workload.hasStableNames() &&
          std::ranges::count(workload.members, ordinal, &ModelPod::ordinal) > 0)
     ++ordinal;
-  // A Deployment has counted the pod, too.
+  // A Deployment has also counted this pod in the replicas of its ReplicaSet.
   if (workload.is("Deployment")) ++workload.replica_sets[workload.revision].replicas;
   return createPodOf(workload, workload.revision, ordinal, running_on);
 }
@@ -244,7 +244,7 @@ std::vector<kubeapi::PodPtr> ModelCluster::waitingFor(const Symbol& node) const 
   return waiting;
 }
 
-// ---- the other programs ----
+// ---- kube-scheduler, kubelets and the operator ----
 
 void ModelCluster::setUnschedulable(ModelPod& pod, const std::string& message) {
   const auto& conditions = pod.object->status.conditions;
@@ -254,8 +254,9 @@ void ModelCluster::setUnschedulable(ModelPod& pod, const std::string& message) {
   });
 }
 
-// It prefers the emptiest node, and knows only cpu, cordons and unreachable nodes. A spread
-// constraint is read as if all open nodes were in the zone of the pod's siblings.
+// This model of kube-scheduler prefers the emptiest node, and considers only CPU, cordons and
+// unreachable nodes. For a spread constraint, it assumes that all schedulable nodes are in the same
+// zone as the workload's other pods.
 void ModelCluster::runKubeScheduler(ModelPod& pod) {
   Symbol best;
   for (const auto& [name, node] : nodes) {
@@ -263,8 +264,8 @@ void ModelCluster::runKubeScheduler(ModelPod& pod) {
     if (freeCpu(name) >= (best.empty() ? pod.cpu() : freeCpu(best))) best = name;
   }
   if (best.empty()) return setUnschedulable(pod);
-  // The constraint ignores terminating pods, but a pod that it has rejected is tried again only
-  // when a sibling is gone.
+  // The constraint ignores terminating pods. However, a pod that it has rejected is retried only
+  // when another pod of the workload has been removed.
   const std::string skewed = "1 node(s) didn't match pod topology spread constraints";
   const auto& conditions = pod.object->status.conditions;
   const bool was_rejected = !conditions.empty() && conditions[0].message == skewed;

@@ -1,7 +1,7 @@
-// ModelCluster: the real Scheduler and Rebalancer on a virtual clock, with models of all else:
-// kubelets, the operator and kube-scheduler (model_cluster.cc), the controllers
+// ModelCluster runs the real Scheduler and Rebalancer on a virtual clock. It simulates everything
+// else: kubelets, the operator and kube-scheduler (model_cluster.cc), the controllers
 // (model_controllers.cc), and the API server as the rebalancer sees it (model_port.cc). Only the
-// watches of the rebalancer and of the webhook can be behind. Not thread safe.
+// watches of the rebalancer and of the webhook can be stale. Not thread safe.
 #pragma once
 
 #include <deque>
@@ -29,16 +29,18 @@ namespace stowage::testing {
 class ModelObserver {
  public:
   virtual ~ModelObserver() = default;
-  // Before and after each call of the rebalancer. True: the leader dies there.
+  // Runs before and after each call that the rebalancer makes. Returning true crashes the leader at
+  // that point.
   virtual bool interrupt() { return false; }
   virtual void leaderChanged() {}
   virtual void dryRunPassed(const ModelPod& /*pod*/) {}
   // The API server has accepted an eviction, or a request to the operator.
   virtual void evicting(const ModelPod& /*pod*/) {}
-  // Then or later, the pod begins to terminate for that reason.
+  // The pod begins to terminate because of that eviction or request, which can be some time later.
   virtual void evicted(const ModelPod& /*pod*/) {}
   virtual void releasing(const ModelPod& /*pod*/) {}
-  // Before a released pod is given back, and after its ReplicaSet has acted on that.
+  // These run before a released pod is given back to its ReplicaSet, and after the ReplicaSet has
+  // reacted.
   virtual void givingBack(const ModelPod& /*pod*/) {}
   virtual void gaveBack(const ModelPod& /*pod*/) {}
   virtual void created(const ModelPod& /*pod*/) {}
@@ -46,25 +48,26 @@ class ModelObserver {
   virtual void binding(const ModelPod& /*pod*/, const Symbol& /*node*/) {}
   virtual void unschedulable(const ModelPod& /*pod*/) {}
   virtual void preempting(const ModelPod& /*preemptor*/) {}
-  // All but the rebalancer have taken their turn.
+  // Every component except the rebalancer has finished its work for this tick.
   virtual void settled() {}
 };
 
 class ModelCluster final : private rebalancing::Cluster {
  public:
-  // `settings`: YAML, the fields of the configuration. Namespace `default` has both labels.
+  // `settings` holds fields of the scheduler configuration as YAML. The namespace `default` has the
+  // labels stowage.dev/rebalance and stowage.dev/schedule.
   explicit ModelCluster(const std::string& settings);
 
   void configure(const std::string& settings);
   void setNode(const kubeapi::NodePtr& node);
-  void removeNode(const Symbol& name);        // with its pods
+  void removeNode(const Symbol& name);        // Also removes the node's pods.
   void removeNodeObject(const Symbol& name);  // Its pods stay until removeNode().
-  // The pods of an unreachable node are not ready. They are deleted after five minutes, and end
-  // only when the node is back.
+  // The pods of an unreachable node are not ready. They are deleted after five minutes, but finish
+  // terminating only when the node is reachable again.
   void setReachable(const Symbol& name, bool reachable);
   void setNamespace(const Symbol& name, kubeapi::Labels labels);
   void setHotNodes(std::vector<Symbol> names);
-  // With a pod on each of `on`, which has been ready for a day.
+  // Adds a workload with one pod on each node in `on`. These pods have been ready for a day.
   ModelWorkload& add(kubeapi::Pod pod, const std::vector<Symbol>& on = {});
   // Deletes the controller, and creates another one under its name.
   void recreate(ModelWorkload& workload);
@@ -72,46 +75,48 @@ class ModelCluster final : private rebalancing::Cluster {
   void edit(ModelPod& pod, const std::function<void(kubeapi::Pod&)>& change);
   void setReady(ModelPod& pod, bool ready);
   void terminate(ModelPod& pod);
-  // One round of kubectl drain: evicts the pods that the webhook and their budgets allow.
-  // `selected` stands for
-  // --pod-selector.
+  // Runs one round of kubectl drain, which evicts the pods that the webhook and their
+  // PodDisruptionBudgets allow. `selected` has the effect of --pod-selector.
   void drain(const Symbol& node, const ModelWorkload* selected = nullptr);
-  // One request of a drain. Returns whether the pod was evicted.
+  // Sends one eviction request as a drain would. Returns whether the pod was evicted.
   bool requestEviction(ModelPod& pod);
   // Asks the eviction webhook, and records the attempt. It does not evict the pod.
   drains::EvictionVerdict askWebhook(ModelPod& pod);
   void killLeader();
-  // The last write of the former leader reaches the API server, or reaches it again. False: it is
-  // refused as a conflict.
+  // Delivers the former leader's last write to the API server, possibly for the second time.
+  // Returns false if the write is rejected as a conflict.
   bool writeAsFormerLeader();
 
-  // Everybody but the rebalancer does what is due.
+  // Lets every component except the rebalancer do its pending work.
   void settle();
-  // Time passes, then all take one turn. Returns the rebalancer's wish for the next one.
+  // Advances the clock and runs every component once. Returns the delay that the rebalancer
+  // requests before its next step.
   base::Duration tick(base::Duration time);
   void run(base::Duration time, base::Duration each = std::chrono::seconds(5));
 
-  // What watches without delay would show.
+  // Returns the current objects, as up-to-date watches would show them.
   [[nodiscard]] snapshot::Snapshot objects();
-  // As on the API server: for the pod of a Deployment, the Deployment. Null: it is deleted.
+  // Returns the workload's controller as the API server has it, or null if it is deleted. For a
+  // Deployment, this is the Deployment and not a ReplicaSet.
   [[nodiscard]] kubeapi::WorkloadControllerPtr controllerOf(ModelWorkload& workload);
   [[nodiscard]] bool mayRead(const ModelWorkload& workload) const;
   [[nodiscard]] std::int64_t freeCpu(const Symbol& node) const;
-  // Without the pods of DaemonSets.
+  // Returns the node's pods, except those of DaemonSets.
   [[nodiscard]] std::vector<const ModelPod*> podsOn(const Symbol& node) const;
   [[nodiscard]] std::vector<kubeapi::PodPtr> nominatedOn(const Symbol& node) const;
-  // The nominated pods, and those whose bind to the node is delayed.
+  // Returns the pods that are nominated for the node, or whose binding to it is delayed.
   [[nodiscard]] std::vector<kubeapi::PodPtr> waitingFor(const Symbol& node) const;
   [[nodiscard]] const rebalancing::Plan& plan() const { return rebalancer_->plan(); }
 
-  // Works as a bool. While it is true, the rebalancer sees the objects of the moment it was set.
+  // This class acts as a bool. While it is true, the rebalancer sees the objects as they were when
+  // it was set.
   class FrozenWatches {
    public:
     explicit FrozenWatches(ModelCluster& cluster) : cluster_(cluster) {}
     FrozenWatches& operator=(bool frozen);
     explicit operator bool() const { return objects || controllers; }
 
-    // Each watch can also be behind by itself.
+    // A test can also freeze only one of these.
     std::optional<snapshot::ClusterObjects> objects;
     std::optional<snapshot::Controllers> controllers;
 
@@ -123,15 +128,15 @@ class ModelCluster final : private rebalancing::Cluster {
   config::SchedulerConfig config;
   std::map<Symbol, kubeapi::NodePtr> nodes;
   std::map<Symbol, kubeapi::NamespacePtr> namespaces;
-  std::map<Symbol, ModelPod> pods;  // by name
+  std::map<Symbol, ModelPod> pods;  // The key is the pod's name.
   std::deque<ModelWorkload> workloads;
   std::vector<kubeapi::NodeClaimPtr> node_claims;
   std::vector<Symbol> hot_nodes;
-  rebalancing::StoredHistory stored_history;  // without a version: there is no ConfigMap
+  rebalancing::StoredHistory stored_history;  // An empty version means that there is no ConfigMap.
   RecordingEventSink events;
   RecordingMetricSink metrics;
   ModelObserver* observer = &nobody_;
-  std::size_t evictions = 0;  // and requests to the operator
+  std::size_t evictions = 0;  // It also counts move requests to the operator.
 
   bool webhook_works = false;
   std::unique_ptr<ModelWebhook> webhook;  // It restarts with the leader.
@@ -145,22 +150,23 @@ class ModelCluster final : private rebalancing::Cluster {
   std::set<Symbol> switched_off;  // The pods of these machines keep their last status.
   std::optional<base::Rng> luck;  // If set, kube-scheduler takes pending pods in a random order.
   bool rebalancer_hangs = false;
-  bool plans_slowly = false;  // A plan is then made only when the test calls `slow_plan`.
+  bool plans_slowly = false;  // If set, a plan is made only when the test calls `slow_plan`.
   std::function<void()> slow_plan;
   bool operator_runs = true;
   bool controllers_run = true;
   bool policy_routes = true;
-  bool registry_down = false;  // new pods start only when it ends
-  // The eviction API answers so. With kUnknown, a real eviction is carried out.
+  bool registry_down = false;  // While this is set, new pods do not start.
+  // If set, the Eviction API returns this outcome. With kUnknown, the pod is still evicted, unless
+  // the request is a dry run.
   std::optional<rebalancing::EvictionResult::Outcome> api_fault;
-  bool api_down = false;      // no call of the rebalancer arrives
-  bool answers_lost = false;  // reads work; writes are applied, but get no answer
+  bool api_down = false;      // The rebalancer's calls do not reach the API server.
+  bool answers_lost = false;  // Reads work. Writes are applied, but their responses are lost.
   // With answers_lost, an eviction or patch is carried out only after this time.
   base::Duration eviction_delay = {};
-  bool loop_busy = false;        // withReservations() answers kBusy
-  bool busy_calls_wait = false;  // such a call runs later, and is not dropped
-  bool lists_missing = false;    // snapshot() fails
-  bool throws = false;           // snapshot() throws
+  bool loop_busy = false;        // withReservations() returns kBusy.
+  bool busy_calls_wait = false;  // A call that got kBusy runs later instead of being dropped.
+  bool lists_missing = false;    // snapshot() returns an error.
+  bool throws = false;           // snapshot() throws an exception.
   FrozenWatches watches_frozen{*this};
   bool may_read_services = true;
   bool may_read_autoscalers = true;
@@ -172,7 +178,7 @@ class ModelCluster final : private rebalancing::Cluster {
   base::Result<std::string> autoscaler_status = base::fail(base::Code::kNotFound, "not found");
   bool may_store_history = true;
   bool may_read_controllers = true;
-  std::set<snapshot::ControllerKind> refused_kinds;  // the scheduler may read only the others
+  std::set<snapshot::ControllerKind> refused_kinds;  // The scheduler may not read these kinds.
 
  private:
   friend class ModelWebhook;
@@ -180,10 +186,10 @@ class ModelCluster final : private rebalancing::Cluster {
   struct LateEviction {
     kubeapi::PodPtr pod;
     base::WallTime due;
-    std::string patch = {};  // instead of the eviction
+    std::string patch = {};  // If set, this patch is applied instead of an eviction.
   };
 
-  // model_port.cc
+  // These methods are defined in model_port.cc.
   base::Result<snapshot::Snapshot> snapshot() override;
   void runInBackground(std::function<void()> job) override {
     if (!plans_slowly) return job();
@@ -215,7 +221,7 @@ class ModelCluster final : private rebalancing::Cluster {
   void applyPatch(ModelPod& pod, std::string_view patch);
   void runLateCalls();
 
-  // model_controllers.cc
+  // These methods are defined in model_controllers.cc.
   void runControllers();
   void runAutoscaler(ModelWorkload& workload);
   [[nodiscard]] bool admitsPodOf(const ModelWorkload& workload) const {
@@ -234,7 +240,7 @@ class ModelCluster final : private rebalancing::Cluster {
   void publishControllers(ModelWorkload& workload);
   static void stamp(const ModelWorkload& workload, int revision, kubeapi::Pod& pod);
 
-  // model_cluster.cc
+  // These methods are defined in model_cluster.cc.
   ModelPod& createPodOf(ModelWorkload& workload, int revision, std::size_t ordinal,
                         const Symbol& running_on = {});
   void setReadySince(ModelPod& pod, bool ready, base::WallTime since);
@@ -254,14 +260,17 @@ class ModelCluster final : private rebalancing::Cluster {
   FakeEvictor evictor_;
   std::unique_ptr<scheduling::Scheduler> scheduler_;
   std::unique_ptr<rebalancing::Rebalancer> rebalancer_;
-  std::set<Symbol> changing_;  // pods that wait for a node, a kubelet or the operator
-  std::map<Symbol, base::WallTime> unreachable_;  // nodes, and since when
+  std::set<Symbol> changing_;  // These pods wait for a node, a kubelet or the operator.
+  std::map<Symbol, base::WallTime> unreachable_;  // When each node became unreachable.
   std::vector<Call> late_calls_;
-  std::map<Symbol, kubeapi::PodPtr> last_drained_;  // By node, as this leader has seen them.
+  // The last pod that a drain has evicted from each node under the current leader.
+  std::map<Symbol, kubeapi::PodPtr> last_drained_;
   base::WallTime next_autoscaling_{};
   std::vector<LateEviction> late_evictions_;
-  std::optional<rebalancing::StoredHistory> last_write_;    // of this leader, with its next version
-  std::optional<rebalancing::StoredHistory> former_write_;  // the same of the one before
+  // The current leader's last write, with the version that its next write would send.
+  std::optional<rebalancing::StoredHistory> last_write_;
+  // The former leader's last write, in the same form.
+  std::optional<rebalancing::StoredHistory> former_write_;
   std::uint64_t last_pod_ = 0;
   std::uint64_t last_version_ = 0;
 };

@@ -1,6 +1,5 @@
-// The controllers of a ModelCluster: what they do with pods, and the objects that they write.
-// Source: pkg/controller of Kubernetes. A Deployment has maxSurge 1 and maxUnavailable 0, and a
-// StatefulSet creates its pods in parallel.
+// This file simulates the controllers of a ModelCluster, following pkg/controller of Kubernetes. A
+// Deployment has maxSurge 1 and maxUnavailable 0, and a StatefulSet creates its pods in parallel.
 #include <algorithm>
 #include <tuple>
 #include <utility>
@@ -37,8 +36,8 @@ std::size_t countPods(const ModelWorkload& workload, const Which& which) {
   }));
 }
 
-// A ReplicaSet deletes the pod with the lowest rank. Only one of a Deployment counts the replicas
-// that share a node.
+// A ReplicaSet deletes the pod with the lowest rank. The number of replicas on the same node
+// matters only if the ReplicaSet belongs to a Deployment.
 auto deletionRank(const ModelPod& pod) {
   const Symbol* cost =
       pod.object->meta.annotations.find("controller.kubernetes.io/pod-deletion-cost");
@@ -84,13 +83,13 @@ auto statusOf(Controller& each) {
                   each.admission_is_down);
 }
 
-// As the decoder leaves it.
+// Builds the controller's spec with the fields that Stowage's decoder keeps.
 WorkloadController specOf(const ModelWorkload& workload, int revision, std::size_t replicas) {
   WorkloadController object;
   object.meta.ns = workload.pod.meta.ns;
   object.meta.name = workload.owner().name;
   object.meta.uid = workload.owner().uid;
-  object.meta.generation = 1 + revision;  // when it is first published
+  object.meta.generation = 1 + revision;  // publish() uses this value only for a new object.
   object.min_ready_seconds = static_cast<std::int32_t>(
       std::chrono::duration_cast<std::chrono::seconds>(workload.min_ready).count());
   if (workload.is("Job")) {
@@ -108,7 +107,7 @@ WorkloadController specOf(const ModelWorkload& workload, int revision, std::size
 
 }  // namespace
 
-// ---- what they do ----
+// ---- how controllers create and delete pods ----
 
 void ModelCluster::stamp(const ModelWorkload& workload, int revision, kubeapi::Pod& pod) {
   pod.spec.containers = containersOf(workload, revision);
@@ -147,7 +146,7 @@ void ModelCluster::countFailure(ModelPod& pod) {
   job.inactive = ++job.failed > job.backoff_limit || action != "Count";
 }
 
-// Without a revision, all pods count, and new ones get the template's.
+// If `revision` is unset, all pods count, and new pods get the workload's current revision.
 void ModelCluster::keepReplicas(ModelWorkload& workload, std::optional<int> revision,
                                 std::size_t wanted) {
   const auto belongs = [&](const ModelPod& pod) { return !revision || pod.revision == revision; };
@@ -223,7 +222,8 @@ void ModelCluster::runStatefulSet(ModelWorkload& workload) {
   if (outdated == nullptr && workload.partition == 0) workload.current_revision = workload.revision;
 }
 
-// It counts a released pod. It ignores rollouts, so that every added replica is due to a surge.
+// The autoscaler counts a released pod as a replica. It ignores rollouts, so that a surge pod is
+// the only possible cause of a scale-up.
 void ModelCluster::runAutoscaler(ModelWorkload& workload) {
   const ModelWorkload::Autoscaler& autoscaler = *workload.autoscaler;
   const auto is_extra = [](const ModelPod* pod) { return pod->released && pod->ready; };
@@ -260,9 +260,9 @@ void ModelCluster::runControllers() {
   }
 }
 
-// ---- what they write ----
+// ---- the objects that controllers write ----
 
-// The version changes only with the content. A controller that does not run writes no status.
+// The resourceVersion changes only if the content does. A stopped controller writes no status.
 void ModelCluster::publish(kubeapi::WorkloadControllerPtr& stored, WorkloadController next) {
   const bool same_spec = stored != nullptr && haveEqualSpecs(*stored, next);
   if (stored != nullptr) next.meta.generation = stored->meta.generation + (same_spec ? 0 : 1);
@@ -286,7 +286,7 @@ void ModelCluster::publishControllers(ModelWorkload& workload) {
     object.job.terminating +=
         static_cast<std::int32_t>(std::ranges::count_if(workload.members, &ModelPod::terminates));
   }
-  // A Job calls it status.ready.
+  // For a Job, this field holds status.ready.
   object.ready_replicas = inStatus(countPods(workload, [](const auto& pod) { return pod.ready; }));
   if (!workload.is("Job")) {
     object.available_replicas = inStatus(countPods(workload, [&](const ModelPod& pod) {

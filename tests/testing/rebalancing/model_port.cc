@@ -1,4 +1,4 @@
-// The API server and the scheduling thread of a ModelCluster, as the rebalancer calls them.
+// This file simulates the API server and the scheduling thread that the rebalancer calls.
 #include <algorithm>
 #include <stdexcept>
 #include <utility>
@@ -385,7 +385,7 @@ base::Result<std::string> ModelCluster::saveHistory(const StoredHistory& history
   if (api_down) return base::fail(Code::kUnavailable, kNoAnswer);
   if (!may_store_history) return base::fail(Code::kForbidden, kNoConfigMaps);
   if (!store(history)) return base::fail(Code::kConflict, "the object has been modified");
-  // The leader's next write would have other bytes.
+  // The appended space makes the leader's next write differ from the stored history.
   last_write_ = {stored_history.json + " ", stored_history.version};
   mayDie();
   if (answers_lost) return base::fail(Code::kTimeout, kNoAnswer);

@@ -21,7 +21,8 @@ void ModelWebhook::flush() {
   if (!cluster_.rebalancer_hangs) reviewer_.reportOutagesOfHandover(cluster_.config);
 }
 
-// A late watch delivers the update later, together with all that came before it.
+// A stale watch delivers this update after all earlier ones, so the webhook sees current objects
+// here.
 void ModelWebhook::observe(const kubeapi::PodPtr& before, const kubeapi::Pod& after) {
   auto frozen = std::exchange(cluster_.watches_frozen.objects, std::nullopt);
   reviewer_.observe(before, after, cluster_.config, !cluster_.rebalancer_hangs);

@@ -13,7 +13,7 @@ class ModelWebhook final : public drains::WebhookCluster {
   explicit ModelWebhook(ModelCluster& cluster);
 
   drains::EvictionVerdict ask(const kubeapi::Pod& evicted);
-  // One round of the background writer.
+  // Runs one iteration of the webhook's background writer.
   void flush();
   void observe(const kubeapi::PodPtr& before, const kubeapi::Pod& after);
 

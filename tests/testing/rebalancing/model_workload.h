@@ -17,12 +17,13 @@ using base::Symbol;
 struct ModelPod;
 
 struct ModelWorkload {
-  // The template, with its controller; the name is the workload's. If the controller is a
-  // Deployment, the pods belong to one ReplicaSet for each revision.
+  // The pod template, with an owner reference to its controller. Its name is the workload's name. A
+  // Deployment has one ReplicaSet for each revision.
   kubeapi::Pod pod;
   std::size_t replicas = 0;
-  std::optional<int> max_unavailable = {};  // of its PodDisruptionBudget
-  std::optional<int> min_available = {};    // instead
+  // Setting one of these two fields gives the workload a PodDisruptionBudget.
+  std::optional<int> max_unavailable = {};
+  std::optional<int> min_available = {};
   base::Duration startup = {};
   base::Duration grace = {};
   base::Duration min_ready = {};
@@ -33,44 +34,46 @@ struct ModelWorkload {
   bool paused = false;
   bool on_delete = false;
   std::size_t partition = 0;
-  bool allows_surge = true;       // what a Deployment says; its rollouts always surge
-  bool selected_by_hash = false;  // by a Service, in its first revision
-  kubeapi::JobFacts job = {};     // the parallelism defaults to `replicas`
-  int finished_pods = 0;          // Its budget selects them.
+  // This sets only the strategy in the Deployment's spec. Simulated rollouts always surge.
+  bool allows_surge = true;
+  bool selected_by_hash = false;  // A Service selects the pod-template-hash of the first revision.
+  kubeapi::JobFacts job = {};     // The parallelism defaults to `replicas`.
+  int finished_pods = 0;          // The PodDisruptionBudget also selects this many finished pods.
   // A HorizontalPodAutoscaler with a target of 80 %, which never scales down.
   struct Autoscaler {
     std::string resource = "memory";
-    int utilization = 70;  // A surge pod lowers it only for cpu.
+    int utilization = 70;  // A surge pod lowers the utilization only if the resource is CPU.
     std::size_t max_replicas = 10;
   };
   std::optional<Autoscaler> autoscaler = {};
 
-  // What a new pod does while another pod of the workload holds a lock.
+  // Some applications take an exclusive lock. This says what a new pod does while another pod of
+  // the workload holds it.
   enum class SecondPod : std::uint8_t { kRuns, kCrashes, kWaits };
   SecondPod second_pod = SecondPod::kRuns;
   std::optional<int> broken_revision = {};  // Its pods never become ready.
 
-  bool never_ready = false;                          // its new pods
-  std::optional<base::Duration> crashes_after = {};  // its new pods are ready only for this time
-  bool over_quota = false;                           // it cannot create pods
-  bool denies_evictions = false;                     // by a webhook
-  bool defers_evictions = false;                     // the webhook lets only dry runs pass
-  bool denies_patches = false;                       // of its pods, by a webhook
-  bool unreadable = false;                           // the watch skips its controller
-  bool deleted = false;                              // false again: it is recreated, with a new uid
+  bool never_ready = false;                          // New pods never become ready.
+  std::optional<base::Duration> crashes_after = {};  // New pods stay ready only for this time.
+  bool over_quota = false;                           // The controller cannot create pods.
+  bool denies_evictions = false;                     // An admission webhook denies evictions.
+  bool defers_evictions = false;  // An admission webhook allows only dry-run evictions.
+  bool denies_patches = false;    // An admission webhook denies patches of the pods.
+  bool unreadable = false;        // The watch omits the controller.
+  bool deleted = false;           // Resetting this recreates the controller with a new UID.
 
-  // ModelCluster writes the rest.
+  // ModelCluster maintains the remaining fields.
 
-  std::set<Symbol> pods = {};           // names
-  std::vector<ModelPod*> members = {};  // the same pods, the oldest first
-  int current_revision = 0;             // the last one that was rolled out
-  bool collected = false;               // the garbage collector has seen the deletion
+  std::set<Symbol> pods = {};           // The names of the pods.
+  std::vector<ModelPod*> members = {};  // The same pods, from oldest to newest.
+  int current_revision = 0;             // The last revision whose rollout has completed.
+  bool collected = false;               // The garbage collector has seen the deletion.
   kubeapi::WorkloadControllerPtr controller = {};
   struct ReplicaSet {
     std::size_t replicas = 0;
     kubeapi::WorkloadControllerPtr object = {};
   };
-  std::map<int, ReplicaSet> replica_sets = {};  // of a Deployment, by revision
+  std::map<int, ReplicaSet> replica_sets = {};  // A Deployment's ReplicaSets, by revision.
 
   [[nodiscard]] const kubeapi::OwnerReference& owner() const { return pod.meta.owners[0]; }
   [[nodiscard]] bool is(std::string_view kind) const { return owner().kind.view() == kind; }
@@ -84,9 +87,9 @@ struct ModelPod {
   std::size_t ordinal = 0;
   bool ready = false;
   base::WallTime ready_since = {};
-  bool released = false;   // its ReplicaSet does not count it
-  bool disrupted = false;  // it has the condition DisruptionTarget
-  bool counted = false;    // its Job knows that it has failed
+  bool released = false;   // The pod is detached from its ReplicaSet.
+  bool disrupted = false;  // The pod has the condition DisruptionTarget.
+  bool counted = false;    // The pod's Job has counted it as failed.
   std::optional<base::WallTime> starts_at = {};
   std::optional<base::WallTime> crashes_at = {};
   std::optional<base::WallTime> move_requested = {};

@@ -16,9 +16,9 @@ using rebalancing::Plan;
 using std::chrono::minutes;
 using std::chrono::seconds;
 
-// Longer than all that a story lets one move wait for.
+// This is longer than any legitimate wait of a move in the random scenarios.
 constexpr base::Duration kLongestWait = minutes(10);
-// An alert may follow its cause by this time and one interval.
+// An alert may be delayed by this time plus one rebalancing interval.
 constexpr base::Duration kAlertDelay = minutes(3);
 
 constexpr const char* kAtBound = "maxUnavailable pods are missing";
@@ -104,7 +104,7 @@ bool Promises::drains() const {
   return std::ranges::count(cluster_.plan().steps, Phase::kRunning, &Plan::Step::phase) > 0;
 }
 
-// ---- 1. The loss is bounded. ----
+// ---- Guarantee 1: The number of missing pods is bounded. ----
 
 std::size_t Promises::missingPods() const {
   return static_cast<std::size_t>(std::ranges::count_if(losses_, &Loss::missing));
@@ -134,7 +134,8 @@ bool Promises::isMadeUp(Loss& loss) {
   loss.unrecorded |= !cluster_.may_store_history;
   // Without a history and without the controller, no new leader can know that a pod is absent.
   if (loss.inherited && loss.unrecorded && loss.by_pods && !hasUnreadyPod(workload)) return true;
-  // Nor can it tell a workload that has lost all its pods from one that is deleted.
+  // Without the controller, the leader cannot distinguish a workload that has lost all its pods
+  // from a deleted one.
   if (!cluster_.mayRead(workload) && loss.before > 1 &&
       std::ranges::all_of(workload.members, &ModelPod::terminates))
     return true;
@@ -172,7 +173,7 @@ void Promises::readProgress() {
   }
 }
 
-// Before an eviction.
+// Checks, before an eviction, that no condition requires the rebalancer to stop.
 void Promises::checkStops() {
   require(!tooManyNodesAreDown() || cluster_.watches_frozen, "1: too many nodes are not ready");
   const base::Duration timeout = cluster_.config.rebalancing.move_timeout;
@@ -215,7 +216,7 @@ void Promises::checkAlerts(base::Duration time) {
           "1: no alert for the nodes; the state is: " + cluster_.plan().state);
   require(!lasts(false_node_alert_, informed && for_nodes && !tooManyNodesAreDown()),
           "1: the stop for nodes outlasts its cause");
-  // The bound counts pods, and a workload whose replacements crash late can lack several.
+  // maxUnavailable counts pods, and one workload can lack several if its replacements crash later.
   const auto short_of_pods = [&] {
     std::int64_t pods = 0;
     for (ModelWorkload& workload : cluster_.workloads) {
@@ -237,8 +238,8 @@ void Promises::checkAlerts(base::Duration time) {
           "1: the stop for maxUnavailable outlasts its cause");
 }
 
-// ---- 2. It takes no pod from a workload that lacks one. ----
-// ---- 3. A move rolls out no revision, and ends no Job. ----
+// ---- Guarantee 2: No pod is evicted from a workload that already lacks one. ----
+// ---- Guarantee 3: A move never rolls out a revision or fails a Job. ----
 
 void Promises::checkWorkload(const ModelPod& pod, const WorkloadController& controller) {
   const ModelWorkload& workload = *pod.workload;
@@ -260,7 +261,7 @@ void Promises::checkJob(const ModelPod& pod, const kubeapi::JobFacts& job) {
   const Symbol& name = pod.object->meta.name;
   reached.insert(kFromJob);
   require(!job.has_deadline, "3: its Job has a deadline:", name);
-  // After SIGTERM and after SIGKILL.
+  // These are the exit codes after SIGTERM and SIGKILL.
   for (const std::int32_t exit_code : {143, 137}) {
     const auto rule = std::ranges::find_if(
         job.failure_rules, [&](const auto& each) { return matchesEviction(each, exit_code); });
@@ -282,7 +283,7 @@ void Promises::checkRoom(const ModelPod& pod, const WorkloadController& controll
           "3: the target is too small for the template of", pod.object->meta.name);
 }
 
-// ---- 4. It never sticks. ----
+// ---- Guarantee 4: The rebalancer never gets stuck. ----
 
 void Promises::checkDeadlines(base::Duration time) {
   const Plan& plan = cluster_.plan();
@@ -294,11 +295,12 @@ void Promises::checkDeadlines(base::Duration time) {
     explained |= step.phase == Phase::kRunning && !step.message.empty();
   }
   bool may_wait = cluster_.config.rebalancing.mode == config::RebalancingMode::kDisabled;
-  // The hourly budget is free again within an hour, which the end of each story requires.
+  // Waiting for the hourly budget is allowed here. The end of each scenario checks that the budget
+  // is available again within an hour.
   for (const char* reason :
        {"window", "budget", "empty_nodes", "max_unavailable", "nodes_not_ready"})
     may_wait |= metric("paused", std::string("reason=") + reason) > 0;
-  // No deadline can bring the API server back. But a drain must end without it.
+  // The rebalancer may wait indefinitely for the API server, but a running step must still end.
   may_wait |= (cluster_.api_down || cluster_.answers_lost) &&
               plan.state.find("the API server does not answer") != std::string::npos;
   const bool same = std::exchange(progress_, progress) == progress;
@@ -322,7 +324,7 @@ std::string Promises::whatIsLeft() const {
   return plan.state.starts_with("stopped") ? plan.state : "";
 }
 
-// ---- what the observer sees ----
+// ---- events that the model reports ----
 
 void Promises::leaderChanged() {
   if (missingPods() > 0) reached.insert(kNewLeader);
@@ -379,7 +381,7 @@ void Promises::settled() {
 void Promises::stepped(base::Duration time) {
   settled();
   if (cluster_.rebalancer_hangs) return;
-  // A story jumps over times in which nothing happens.
+  // A scenario skips idle periods, so one step counts as at most a minute.
   time = std::min<base::Duration>(time, minutes(1));
   const bool unreported = cluster_.plan().state.find("exception") == std::string::npos;
   require(throwing_.count(cluster_.throws && drains() && unreported, time) <= minutes(2),

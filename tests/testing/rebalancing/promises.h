@@ -1,7 +1,7 @@
-// Promises: checks the rebalancer's guarantees in docs/reference/move-guarantees.md. It sees what
-// an observer of the API sees: pods, controllers, nodes, evictions, and the published plan and
-// metrics. From the model's switches it learns only what the leader cannot see or may not do. It
-// shares no code with the product. Not thread safe.
+// Promises checks the rebalancer's guarantees in docs/reference/move-guarantees.md. It uses what
+// any API client can observe: pods, controllers, nodes, evictions, and the published plan and
+// metrics. It reads the model's fault settings only to learn what the leader cannot see or may not
+// do. It shares no code with the product. Not thread safe.
 #pragma once
 
 #include <map>
@@ -17,44 +17,45 @@ class Promises {
  public:
   explicit Promises(ModelCluster& cluster) : cluster_(cluster) {}
 
-  // As in ModelObserver.
+  // These methods correspond to those of ModelObserver.
   void leaderChanged();
   void evicting(const ModelPod& pod);
   void evicted(const ModelPod& pod);
   void settled();
-  // After each turn of the rebalancer, with the time since the one before.
+  // Call this after each step of the rebalancer, with the time since the previous step.
   void stepped(base::Duration time);
 
-  // Those that lack an evicted pod, or whose replacement is still new.
+  // Returns the workloads whose evicted pod has no replacement yet, or only a very recent one.
   [[nodiscard]] std::vector<ModelWorkload*> movingWorkloads() const;
   [[nodiscard]] bool drains() const;
-  // What a cluster without trouble must not show for ever; empty: nothing.
+  // Describes any unfinished work that must eventually end in a cluster without faults. Returns an
+  // empty string if there is none.
   [[nodiscard]] std::string whatIsLeft() const;
   [[nodiscard]] double metric(const std::string& name, const std::string& labels = "") const;
 
-  // Those in which a promise is at stake.
+  // Returns the names of the situations that put a guarantee to the test.
   static std::vector<std::string> situations();
 
   std::vector<std::string> violations;
-  std::set<std::string> reached;  // of situations()
+  std::set<std::string> reached;  // The situations() that have occurred.
 
  private:
-  // An evicted pod, until a new one has proved itself or is no longer wanted.
+  // Tracks an evicted pod until its replacement has stayed ready, or is not needed any more.
   struct Loss {
     kubeapi::PodPtr pod;
     ModelWorkload* workload = nullptr;
-    Symbol controller;          // uid
-    std::size_t before = 0;     // available pods
-    std::set<Symbol> siblings;  // uids
+    Symbol controller;          // The UID of the controller.
+    std::size_t before = 0;     // The number of available pods before the eviction.
+    std::set<Symbol> siblings;  // The UIDs of the workload's pods before the eviction.
     base::WallTime requested;
     base::WallTime evicted = {};
     bool missing = true;
-    bool ended = false;       // the published plan says so
-    bool by_pods = false;     // the leader could not always read the controller
-    bool unrecorded = false;  // the leader could not always store its history
-    bool inherited = false;   // from a former leader
+    bool ended = false;       // The published plan shows that the move has ended.
+    bool by_pods = false;     // The leader could not always read the controller.
+    bool unrecorded = false;  // The leader could not always store its history.
+    bool inherited = false;   // A former leader requested the eviction.
   };
-  // How long something has been so while the leader could see it.
+  // Measures how long a condition has held without interruption while the leader could see it.
   class Watch {
    public:
     base::Duration count(bool holds, base::Duration time) {
@@ -82,13 +83,13 @@ class Promises {
   void checkDeadlines(base::Duration time);
 
   ModelCluster& cluster_;
-  std::map<Symbol, Loss> requested_;  // by the pod's uid
+  std::map<Symbol, Loss> requested_;  // The key is the pod's UID.
   std::vector<Loss> losses_;
-  double failures_ = 0;  // as last read from the metrics
+  double failures_ = 0;  // The value that was last read from the metrics.
   double successes_ = 0;
   base::WallTime last_success_ = {};
-  bool after_failure_ = false;  // no move has succeeded since
-  int turns_to_store_ = 0;      // until a new leader must know of that failure
+  bool after_failure_ = false;  // A move has failed, and none has succeeded since.
+  int turns_to_store_ = 0;      // After this many steps, a new leader must know of that failure.
   std::string progress_;
   Watch no_progress_;
   Watch at_bound_;

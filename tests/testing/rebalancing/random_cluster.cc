@@ -31,7 +31,7 @@ void RandomCluster::openWindows() {
 
 void RandomCluster::chooseSettings(bool limited) {
   settings_ = fmt::format("maxConcurrentNodes: {}, ", 1 + below(3));
-  // With the shorter one, a new leader moves pods while the moves of the former one still run.
+  // With the shorter interval, a new leader moves pods while the former leader's moves still run.
   settings_ += oneIn(10) ? "interval: 40s, " : "interval: 2m, ";
   settings_ += oneIn(2) ? "minPodAge: 0s, " : "minPodAge: 3m, ";
   if (!oneIn(3)) settings_ += fmt::format("maxUnavailable: {}, ", 1 + below(3));
@@ -71,7 +71,7 @@ void RandomCluster::build(bool limited, bool with_full_nodes) {
   cluster_.add(makePod("agent").owner("DaemonSet", "agent").cpu("100m").edit(), all);
   for (std::uint64_t i = 4 + below(3); i > 0; --i) spread(newWorkload(false));
   if (!with_full_nodes) return;
-  // Among 42 nodes, four are less than a tenth.
+  // With 42 nodes, four failed nodes stay below the 10 % at which the rebalancer stops.
   std::vector<Symbol> full;
   for (const std::size_t nodes = oneIn(8) ? 42 : 13; cluster_.nodes.size() < nodes;)
     full.push_back(addNode("100m"));
@@ -150,7 +150,8 @@ void RandomCluster::shrink(ModelPod& pod) {
   });
 }
 
-// Not always by the workload's rules: they may be younger than its pods.
+// Places the pods at random. They may violate the workload's constraints, as if those had been
+// added later.
 void RandomCluster::spread(ModelWorkload& workload) {
   const std::int64_t cpu = ModelPod::milliCpuOf(workload.pod.spec.containers[0]);
   const bool resized = oneIn(8);
@@ -162,7 +163,7 @@ void RandomCluster::spread(ModelWorkload& workload) {
     if (resized) shrink(pod);
     ++workload.replicas;
   }
-  // A rollout that a partition holds may still replace pods.
+  // With a lower partition, the rollout would still replace some pods.
   if (oneIn(15)) holdRollout(workload);
   if (workload.partition > 0) workload.partition = workload.replicas;
 }

@@ -1,5 +1,5 @@
-// RandomCluster: fills a ModelCluster with random settings, nodes and workloads, for a story. All
-// parts of a story draw from its one Rng. Not thread safe.
+// RandomCluster fills a ModelCluster with random settings, nodes and workloads. Its Rng makes all
+// random choices of a scenario, so that a seed reproduces it. Not thread safe.
 #pragma once
 
 #include <iterator>
@@ -22,18 +22,18 @@ class RandomCluster {
     return *std::next(items.begin(), static_cast<std::ptrdiff_t>(below(items.size())));
   }
 
-  // `limited`: with windows and small budgets. `with_full_nodes`: with nodes that keep their pod,
-  // so that a zone has four nodes or more.
+  // `limited` allows time windows and low limits on moves. `with_full_nodes` adds nodes whose pods
+  // cannot move, so that each zone has at least four nodes.
   void build(bool limited, bool with_full_nodes);
   void configure(const char* mode);
-  // Before build(), it also makes many workloads single replicas of Deployments.
+  // If this is called before build(), many workloads become Deployments with a single replica.
   void setStartFirst(std::string settings) { start_first_ = std::move(settings); }
   void openWindows();
-  // It has no pods yet.
+  // Adds a random workload that has no pods yet.
   ModelWorkload& newWorkload(bool arrives);
-  // A new revision that nobody rolls out.
+  // Gives the workload a new revision, but prevents its rollout.
   void holdRollout(ModelWorkload& workload);
-  // As by an in-place resize.
+  // Lowers the pod's CPU request, as an in-place resize would.
   void shrink(ModelPod& pod);
   Symbol addNode(const char* cpu);
   void removeEmptyNodes();
@@ -47,7 +47,7 @@ class RandomCluster {
   base::Rng rng_;
   std::string settings_;
   std::string windows_;
-  std::string start_first_;  // empty: the field is absent
+  std::string start_first_;  // If this is empty, the configuration has no startFirst field.
   std::size_t last_node_ = 0;
 };
 

@@ -1,4 +1,4 @@
-// The fixture of the tests of startFirst.
+// The fixture for the tests of startFirst.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -14,7 +14,7 @@
 
 namespace stowage::testing {
 
-// The nodes b and c stay. Each turn requires that no workload has lost a serving pod.
+// Only node a can be removed. After each tick, run() checks that no workload has lost a ready pod.
 class StartFirst : public ::testing::Test {
  protected:
   static constexpr base::Duration kTick = std::chrono::seconds(5);

@@ -38,7 +38,7 @@ bool hasAnnotation(const ModelPod& pod, const char* name) {
   return pod.object->meta.annotations.find(name) != nullptr;
 }
 
-// True also if the metric is only close to the value at which the autoscaler adds a replica.
+// Also returns true if the metric is merely close to the value that causes a scale-up.
 bool autoscalerMayReact(const ModelWorkload& workload) {
   return workload.autoscaler && workload.autoscaler->resource != "cpu" &&
          workload.autoscaler->utilization > 30;
@@ -82,7 +82,7 @@ class StartFirstStory final : public ModelObserver {
   }
 
  private:
-  // ---- the checker ----
+  // ---- checks of the guarantees ----
 
   void require(bool holds, const std::string& promise, const ModelPod* pod = nullptr) {
     if (!holds)
@@ -92,7 +92,7 @@ class StartFirstStory final : public ModelObserver {
   [[nodiscard]] bool rebalances() const {
     return world_.config.rebalancing.mode == config::RebalancingMode::kEnabled;
   }
-  // The leader has seen what is there now, and no write of an earlier turn arrives late.
+  // Returns true if the leader's watches are up to date, and no earlier write can still arrive.
   [[nodiscard]] bool seesAll() const {
     return world_.clock.wallNow() >= blind_until_ && !world_.watches_frozen && !world_.answers_lost;
   }
@@ -113,7 +113,8 @@ class StartFirstStory final : public ModelObserver {
              servingPods(*pod.workload) - (pod.ready ? 1 : 0) < wantedPodsOf(*pod.workload);
     }));
   }
-  // A troubled surge excuses an eviction only while the backoff that it caused is in the history.
+  // After a failed surge, evicting the pod first is allowed only while the resulting backoff is in
+  // the history.
   [[nodiscard]] bool mayEvictFirst(const ModelPod& pod) const {
     if (!troubled_surges_.contains(pod.workload)) return false;
     if (!world_.may_store_history) return true;
@@ -165,8 +166,9 @@ class StartFirstStory final : public ModelObserver {
     for (const ModelPod* old : std::exchange(old_pods_, {}))
       require(!old->terminates(), "an undo has deleted an old pod", old);
   }
-  // A scale-down or a rollout deletes old pods by itself. So does a ReplicaSet with a pod that
-  // stays unready, unless that pod is annotated.
+  // Records the old pods that an undo must not delete. It skips scale-downs and rollouts, which
+  // delete old pods anyway. It also skips unready pods, which the ReplicaSet deletes first, unless
+  // they are annotated against disruption.
   void noteOldPods(const ModelPod& pod) {
     const ModelWorkload& workload = *pod.workload;
     if (!seesAll() || denied_patches_.contains(&workload) || !isUnchanged(workload) ||
@@ -246,7 +248,7 @@ class StartFirstStory final : public ModelObserver {
   }
   void leaderChanged() override { tell("  the leader is new"); }
 
-  // ---- the world ----
+  // ---- changes to the cluster ----
 
   void tell(const std::string& what) {
     troubles_.told.push_back(base::formatTime(world_.clock.wallNow()) + " " + what);
@@ -298,7 +300,7 @@ class StartFirstStory final : public ModelObserver {
     if (world_.plan().state != state_) tell("  state: " + (state_ = world_.plan().state));
   }
 
-  // What only these stories have.
+  // Causes an incident that is specific to startFirst.
   void causeOwnIncident() {
     ModelWorkload& workload = random_.anyOf(world_.workloads);
     const std::uint64_t what = random_.below(6);
@@ -312,7 +314,7 @@ class StartFirstStory final : public ModelObserver {
     if (what == 2) denied_patches_.insert(&workload);
   }
 
-  // One node, or all, as an upgrade does. Most cordons are followed by a drain.
+  // Cordons one node, or all nodes as an upgrade does. Most cordons are followed by a drain.
   void beginDrain() {
     const bool whole_pool = random_.oneIn(3);
     const Symbol first = random_.anyOf(world_.nodes).first;
@@ -348,7 +350,7 @@ class StartFirstStory final : public ModelObserver {
     noise_ = 0;
   }
 
-  // ---- the ends ----
+  // ---- recovery and final checks ----
 
   void recover() {
     troubles_.endAll();
@@ -380,7 +382,8 @@ class StartFirstStory final : public ModelObserver {
       require(world_.podsOn(node).empty(), "after the trouble, a drain does not end");
   }
 
-  // Pods that fit nowhere could take the room of the last one.
+  // Scales down workloads with unschedulable pods, which could otherwise take the capacity that the
+  // final drain needs.
   void giveUpPendingPods() {
     for (const auto& [name, pod] : world_.pods) {
       if (pod.node().empty() && !pod.terminates() && pod.workload->replicas > 0 &&
@@ -397,7 +400,7 @@ class StartFirstStory final : public ModelObserver {
               hasAnnotation(pod, "stowage.dev/no-release-before") ||
               hasAnnotation(pod, "controller.kubernetes.io/pod-deletion-cost"));
     };
-    // A write may still be on its way.
+    // Always run two more ticks, because a write may still be in flight.
     for (int i = 0; i < 60 && (i < 2 || std::ranges::any_of(world_.pods, is_left)); ++i) {
       turn(std::chrono::seconds(15));
     }
@@ -416,19 +419,22 @@ class StartFirstStory final : public ModelObserver {
 
   ModelCluster& world_;
   RandomCluster random_;
-  const Promises unfed_{world_};  // Troubles asks it whether a node is being emptied
+  // This checker receives no events. Troubles only asks it whether a node is being emptied.
+  const Promises unfed_{world_};
   Troubles troubles_{world_, random_, unfed_};
   const std::size_t die_at_;
   std::string limits_;
   bool drains_ = false;
-  std::set<Symbol> drained_;  // nodes
+  std::set<Symbol> drained_;  // The nodes that are being drained.
   std::uint64_t noise_ = 0;
   std::size_t calls_ = 0;
   std::string state_;
 
   std::vector<std::string> violations_;
-  std::map<Symbol, std::size_t> served_;  // by uid: the pods of its Deployment at its release
-  std::map<Symbol, std::set<Symbol>> pods_at_release_;  // The names, by the released pod's UID.
+  // How many ready pods the Deployment had at the release, by the released pod's UID.
+  std::map<Symbol, std::size_t> served_;
+  // The names of the Deployment's pods at the release, by the released pod's UID.
+  std::map<Symbol, std::set<Symbol>> pods_at_release_;
   std::map<const ModelWorkload*, std::size_t>
       unchanged_since_release_;  // The value is the replica count.
   // A surge of these workloads may have failed in a way that an eviction avoids.

@@ -1,6 +1,6 @@
-// playStartFirstStory(): a random cluster with startFirst is rebalanced, cordoned and drained while
-// the troubles of all stories happen. It is judged by docs/reference/move-guarantees.md,
-// from the pods alone. Then the trouble ends: a drain must end, and no pod may stay released.
+// A random cluster with startFirst is rebalanced, cordoned and drained while faults are injected.
+// The pods are checked against docs/reference/move-guarantees.md. After the faults have ended,
+// every drain must finish and no pod may stay released.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace stowage::testing {
 
-// As playStory().
+// The arguments and the result are those of playStory().
 StoryResult playStartFirstStory(std::uint64_t seed, std::size_t die_at = 0);
 
 std::vector<std::string> startFirstSituations();

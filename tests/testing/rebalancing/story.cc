@@ -16,7 +16,7 @@ using rebalancing::Phase;
 using std::chrono::minutes;
 using std::chrono::seconds;
 
-// Longer than any backoff.
+// This is longer than any backoff.
 constexpr base::Duration kLongTime = std::chrono::days(8);
 constexpr std::array kCauses = {"Rollout", "JobMayFail", "UnknownController"};
 
@@ -41,7 +41,7 @@ class Story final : public Invariants {
     if (plot_ != Plot::kScaleDowns && random_.oneIn(12))
       world_.may_store_history = world_.may_read_controllers = false;
     if (!troubled) random_.removeEmptyNodes();
-    // A plan does not add up the retries that its moves use.
+    // A plan does not add up the Job retries that its moves use, so give Jobs enough of them.
     for (ModelWorkload& workload : world_.workloads) {
       if (!troubled && workload.job.backoff_limit > 1) workload.job.backoff_limit = 100;
     }
@@ -67,7 +67,7 @@ class Story final : public Invariants {
  private:
   enum class Plot : std::uint8_t { kCalm, kScaleDowns, kTrouble };
 
-  // ---- observing ----
+  // ---- events that the model reports ----
 
   bool interrupt() override {
     if (++calls_ == die_at_) return true;
@@ -127,7 +127,7 @@ class Story final : public Invariants {
     return all;
   }
 
-  // ---- the plots ----
+  // ---- scenarios with and without faults ----
 
   void playCalm() {
     for (int i = 0; i < 40 && !hasFailed(); ++i) {
@@ -147,7 +147,7 @@ class Story final : public Invariants {
     troubles_.proceed();
   }
 
-  // Much noise ends most plans early, so some stories have little besides their main trouble.
+  // Frequent incidents end most plans early, so some scenarios have few besides their main fault.
   void playTrouble(const Troubles::Kind& main) {
     constexpr std::array<std::uint64_t, 3> kNoise = {4, 10, 40};
     noise_ = random_.anyOf(kNoise);
@@ -158,7 +158,7 @@ class Story final : public Invariants {
       disturb();
       turn(seconds(5));
     }
-    // Many timeouts and backoffs, under several leaders.
+    // This phase is long enough for many timeouts and backoffs, under several leaders.
     const bool changes_leaders = random_.oneIn(2);
     noise_ *= 2;
     for (int left = lasting && random_.oneIn(2) ? 24 : 0; left > 0 && !hasFailed(); --left) {
@@ -172,7 +172,7 @@ class Story final : public Invariants {
     noise_ = 0;
   }
 
-  // Requests in flight arrive, and pods start and end, before a long time passes.
+  // Jumps ahead in time, after letting requests in flight arrive and pods start or terminate.
   void skip(base::Duration time) {
     for (int i = 0; i < 4; ++i) {
       world_.clock.advance(seconds(10));
@@ -182,9 +182,9 @@ class Story final : public Invariants {
     world_.clock.advance(time);
   }
 
-  // ---- the ends ----
+  // ---- recovery and final checks ----
 
-  // Even a rebalancer that hangs leaves no reservation.
+  // Disables the rebalancer. No reservation may remain, even if the rebalancer hangs.
   void turnOff() {
     troubles_.endAll();
     world_.rebalancer_hangs = random_.oneIn(2);
@@ -193,7 +193,7 @@ class Story final : public Invariants {
     require(world_.rebalancer_hangs || !promises_.drains(), "promise 4: a step is Running");
   }
 
-  // The owner gives up the pods that fit nowhere.
+  // Scales down or deletes workloads with unschedulable pods, as their owner would.
   void giveUpPendingPods() {
     for (const auto& [name, pod] : world_.pods) {
       ModelWorkload& workload = *pod.workload;
@@ -209,7 +209,8 @@ class Story final : public Invariants {
     }
   }
 
-  // If such a workload had one pod, that counts as missing for a week (docs/reference/causes.md).
+  // If a single-replica workload is deleted while the scheduler cannot read its controller, the pod
+  // counts as missing for a week (docs/reference/causes.md).
   bool isDeletedUnseen(const rebalancing::Plan::Missing& missing) const {
     return std::ranges::any_of(world_.workloads, [&](const ModelWorkload& workload) {
       return workload.deleted && workload.replicas == 1 && !world_.mayRead(workload) &&
@@ -217,7 +218,7 @@ class Story final : public Invariants {
     });
   }
 
-  // Neither a new leader nor other settings may be needed for that.
+  // Ends all faults. The rebalancer must recover without a new leader or a change of its settings.
   void recover() {
     if (plot_ == Plot::kTrouble) {
       troubles_.endAll();
@@ -236,7 +237,7 @@ class Story final : public Invariants {
     if (!hasFailed()) require(false, "promise 4: after the trouble, " + promises_.whatIsLeft());
   }
 
-  // Why the rebalancer is not done yet; empty: it is.
+  // Returns why the rebalancer has not finished yet, or an empty string if it has.
   std::string workLeft(base::WallTime since) {
     const rebalancing::Plan& plan = world_.plan();
     if (std::string left = promises_.whatIsLeft(); !left.empty()) return left;
@@ -261,7 +262,7 @@ class Story final : public Invariants {
     std::string left;
     base::WallTime since = world_.clock.wallNow();
     for (int i = 0, idle = 3; i < 400 && !hasFailed(); ++i) {
-      // A plan needs some turns to begin.
+      // A plan needs a few ticks to start.
       idle = promises_.drains() ? 0 : idle + 1;
       if (idle > 3) {
         skip(kLongTime);
@@ -276,7 +277,8 @@ class Story final : public Invariants {
     if (!hasFailed()) require(false, "promise 4: the cluster does not come to rest: " + left);
   }
 
-  // Without the controllers, a replacement may be larger than planned.
+  // The check needs readable controllers, because otherwise a replacement may be larger than
+  // planned.
   void expectCarriedOut(const rebalancing::Plan& plan) {
     if (hasFailed() || !world_.may_read_controllers) return;
     for (const auto& step : plan.steps)
@@ -291,7 +293,7 @@ class Story final : public Invariants {
   Troubles troubles_{world_, random_, promises_};
   const Plot plot_;
   const std::size_t die_at_;
-  std::uint64_t noise_ = 0;  // turns between two incidents; 0: there are none
+  std::uint64_t noise_ = 0;  // The mean number of ticks between incidents, or 0 for none.
   bool removes_nodes_ = true;
   std::size_t calls_ = 0;
   std::string state_;

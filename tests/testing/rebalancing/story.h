@@ -1,6 +1,6 @@
-// playStory(): a random spread cluster is rebalanced while things go wrong, and judged by Promises
-// and Invariants. Then the trouble ends, and the plan must end, too. A fourth of the stories are
-// calm: there the first plan must come true.
+// A story is a random test scenario. playStory() rebalances a random cluster while it injects
+// faults, and checks the run with Promises and Invariants. After the faults have ended, the plan
+// must finish. A quarter of the stories have no faults, and must carry out their first plan.
 #pragma once
 
 #include <cstddef>
@@ -12,16 +12,19 @@
 namespace stowage::testing {
 
 struct StoryResult {
-  std::vector<std::string> violations;  // followed by what has happened, if there are any
-  std::set<std::string> reached;        // of storySituations()
+  // If there are any violations, a log of the scenario follows them.
+  std::vector<std::string> violations;
+  std::set<std::string> reached;  // The storySituations() that have occurred.
   std::size_t evictions = 0;
-  std::size_t calls = 0;  // points at which the leader can die
+  std::size_t calls = 0;  // The number of points at which the leader can crash.
 };
 
-// Fully determined by its arguments. The leader dies at call number `die_at`, unless that is 0.
+// The same arguments always give the same result. The leader crashes at call number `die_at`,
+// unless that is 0.
 StoryResult playStory(std::uint64_t seed, std::size_t die_at = 0);
 
-// The troubles that can meet a move, and the situations in which a promise is at stake.
+// Returns the names of the faults that can occur during a move, and of the situations that put a
+// guarantee to the test.
 std::vector<std::string> storySituations();
 
 }  // namespace stowage::testing

@@ -1,4 +1,4 @@
-// The tables of Troubles: all that can go wrong in a story.
+// This file lists all faults and incidents that Troubles can inject.
 #include <array>
 
 #include "testing/builders/node_builder.h"
@@ -31,7 +31,7 @@ const std::vector<Troubles::Kind>& Troubles::kinds() {
   using std::chrono::seconds;
   using T = Troubles;
   static const std::vector<Kind> all = {
-      // The next step fails for everybody.
+      // These faults affect the replacement pods of all workloads.
       {"the registry is down", 6, [](T& t) { return setFor(t.cluster_.registry_down, true); }},
       {"a webhook refuses all pods", 4,
        [](T& t) { return setForAll(t.cluster_, &ModelWorkload::over_quota, true); }},
@@ -50,14 +50,14 @@ const std::vector<Troubles::Kind>& Troubles::kinds() {
        },
        false, true},
       {"the policy routes no pod", 1, [](T& t) { return setFor(t.cluster_.policy_routes, false); }},
-      // It fails for one workload.
+      // These faults affect one workload.
       {"a quota refuses pods", 3, [](T& t) { return setFor(t.victim().over_quota, true); }},
       {"pods do not become ready", 2, [](T& t) { return setFor(t.victim().never_ready, true); }},
       {"a webhook denies evictions", 1,
        [](T& t) { return setFor(t.victim().denies_evictions, true); }},
       {"a budget allows nothing", 1, [](T& t) { return setFor(t.victim().max_unavailable, 0); }},
       {"a controller cannot be read", 2, [](T& t) { return setFor(t.victim().unreadable, true); }},
-      // A step gets no answer.
+      // With these faults, a component fails, hangs or responds late.
       {"the API server is unavailable", 4, [](T& t) { return setFor(t.cluster_.api_down, true); },
        true},
       {"writes get no answer", 3,
@@ -89,7 +89,8 @@ const std::vector<Troubles::Kind>& Troubles::kinds() {
       {"the operator is down", 1, [](T& t) { return setFor(t.cluster_.operator_runs, false); }},
       {"the controllers are down", 1,
        [](T& t) {
-         // With stale pods and a stale status, nothing would show that a workload lacks a pod.
+         // This fault is not combined with stale watches, because then neither the pods nor the
+         // status would show that a workload lacks a pod.
          return t.lag_ > 0 ? End() : setFor(t.cluster_.controllers_run, false);
        }},
       {"the rebalancer hangs", 1, [](T& t) { return setFor(t.cluster_.rebalancer_hangs, true); }},
@@ -135,7 +136,7 @@ const std::vector<Troubles::Incident>& Troubles::incidents() {
       {"a held rollout", 2, [](T& t) { t.random_.holdRollout(t.victim()); }},
       {"a template grows", 1,
        [](T& t) {
-         // For other kinds that is a new revision.
+         // Only a ReplicaSet is changed, because other kinds would roll out a new revision.
          ModelWorkload& workload = t.victim();
          auto& requests = workload.pod.spec.containers[0].requests;
          if (workload.is("ReplicaSet")) requests = {{"cpu", kubeapi::Quantity::fromMilli(2000)}};

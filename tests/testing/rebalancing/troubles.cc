@@ -41,7 +41,7 @@ void Troubles::met(const std::string& name) {
     hit.insert(name);
 }
 
-// ---- beginning and ending ----
+// ---- starting and ending faults ----
 
 const Troubles::Kind& Troubles::anyKind() { return byWeight(random_, kinds()); }
 
@@ -107,9 +107,9 @@ void Troubles::endAll() {
   }
 }
 
-// ---- what the tables call ----
+// ---- helpers for the tables in trouble_kinds.cc ----
 
-// Mostly one that moves or is about to.
+// Picks a workload, usually one whose pod is moving or about to move.
 ModelWorkload& Troubles::victim() {
   std::vector<ModelWorkload*> likely = promises_.movingWorkloads();
   for (const auto& [name, pod] : cluster_.pods) {
@@ -132,7 +132,8 @@ ModelWorkload& Troubles::victim() {
   return chosen;
 }
 
-// Nothing shows the scheduler that a controller of an unknown kind wants fewer pods.
+// CloneSets are skipped, because the scheduler cannot see that a controller of an unknown kind was
+// scaled down.
 void Troubles::scaleDown() {
   tell("fewer replicas");
   ModelWorkload& workload = victim();
@@ -170,7 +171,8 @@ std::function<void()> Troubles::cutOff(const std::vector<Symbol>& nodes) {
   return [set] { set(true); };
 }
 
-// Often of a new leader, whose watches are behind those of the former one.
+// Makes the watches stale. Sometimes it also starts a new leader, which then sees older objects
+// than the former leader did.
 std::function<void()> Troubles::delayWatches() {
   if (!cluster_.controllers_run) return {};
   lag_ = 1 + random_.below(6);

@@ -1,5 +1,5 @@
-// Troubles: what goes wrong in a story. A trouble lasts for a time; an incident changes an object
-// once. Not thread safe.
+// Troubles injects faults into a random scenario. A trouble is a fault that lasts for some time,
+// and an incident changes an object once. Not thread safe.
 #pragma once
 
 #include <deque>
@@ -19,33 +19,33 @@ class Troubles {
   struct Kind {
     const char* name;
     std::uint64_t weight;
-    // Begins the trouble, and returns what ends it.
+    // Starts the fault, and returns a function that ends it.
     std::function<void()> (*begin)(Troubles&);
-    bool between_calls = false;  // it can begin in the middle of the rebalancer's turn
+    bool between_calls = false;  // The fault can start in the middle of a rebalancer step.
     bool needs_many_nodes = false;
   };
   static const std::vector<Kind>& kinds();
-  // Of troubles and incidents.
+  // Returns the names of all troubles and incidents.
   static std::vector<std::string> names();
 
   Troubles(ModelCluster& cluster, RandomCluster& random, const Promises& promises)
       : cluster_(cluster), random_(random), promises_(promises) {}
 
   const Kind& anyKind();
-  // For seconds or minutes; `lasting`: until endAll().
+  // Starts a fault for some seconds or minutes. With `lasting`, it continues until endAll().
   void begin(const Kind& kind, bool lasting = false);
   void causeIncident();
   void scaleDown();
-  // A workload wants one more pod, and cannot create it until endAll().
+  // Scales a workload up by one pod, which it cannot create until endAll().
   void exceedQuota();
   void changeLeader();
-  // Before each turn: ends what is due.
+  // Ends the faults that have expired. Call this before each tick.
   void proceed();
-  // Also repairs what the incidents have broken.
+  // Ends all faults, and repairs what the incidents have broken.
   void endAll();
 
-  std::set<std::string> hit;      // the names of those that met a move
-  std::vector<std::string> told;  // what has happened, for the report of a failed story
+  std::set<std::string> hit;      // The faults and incidents that occurred during a move.
+  std::vector<std::string> told;  // A log for the report of a failed scenario.
 
  private:
   struct Active {
@@ -71,8 +71,8 @@ class Troubles {
   RandomCluster& random_;
   const Promises& promises_;
   std::map<std::string, Active> active_;
-  std::deque<snapshot::Snapshot> past_;  // of the last turns, while the watches are behind
-  std::size_t lag_ = 0;                  // in turns
+  std::deque<snapshot::Snapshot> past_;  // Recent snapshots, kept while the watches are stale.
+  std::size_t lag_ = 0;                  // How many ticks the watches are behind.
   bool pods_lag_ = false;
   bool controllers_lag_ = false;
 };

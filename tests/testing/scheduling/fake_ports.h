@@ -1,4 +1,4 @@
-// Fakes of the scheduler's ports that remember what they were given. Not thread safe.
+// Fakes of the scheduler's ports, which record the calls that they receive. Not thread safe.
 #pragma once
 
 #include <functional>
@@ -27,11 +27,12 @@ class FakeBinder final : public scheduling::Binder {
     return true;
   }
 
-  std::vector<scheduling::BindRequest> requests;  // taken, in order
-  bool unsent = false;                            // requests have not been sent yet
+  std::vector<scheduling::BindRequest> requests;  // The accepted requests, in order.
+  bool unsent = false;  // If set, requests count as not yet sent, so cancel() succeeds.
   std::vector<scheduling::PodRef> taken_back;
   bool full = false;
-  std::function<bool(const scheduling::BindRequest&)> fault;  // true: throw
+  // If this returns true, bind() throws.
+  std::function<bool(const scheduling::BindRequest&)> fault;
 };
 
 class RecordingStatusWriter final : public scheduling::PodStatusWriter {
@@ -61,7 +62,7 @@ class FakePodReader final : public scheduling::PodReader {
   bool full = false;
 };
 
-// Its answers are given by the test.
+// Records nominations and evictions. The test delivers their results to the scheduler.
 class FakeEvictor final : public scheduling::Evictor {
  public:
   bool nominate(const scheduling::PodStatusPatch& patch) override {
@@ -86,11 +87,11 @@ class FakeObjectWriter final : public scheduling::ObjectWriter {
     writes.push_back(write);
     return true;
   }
-  std::vector<scheduling::ObjectWrite> writes;  // taken, in order
+  std::vector<scheduling::ObjectWrite> writes;  // The accepted writes, in order.
   bool full = false;
 };
 
-// Its answers are given by the test.
+// Records calls to extenders. The test delivers their responses to the scheduler.
 class FakeExtenders final : public scheduling::ExtenderCaller {
  public:
   bool ask(const scheduling::ExtenderQuestion& question) override {
@@ -98,7 +99,7 @@ class FakeExtenders final : public scheduling::ExtenderCaller {
     questions.push_back(question);
     return true;
   }
-  std::vector<scheduling::ExtenderQuestion> questions;  // taken, in order
+  std::vector<scheduling::ExtenderQuestion> questions;  // The accepted calls, in order.
   bool full = false;
 };
 

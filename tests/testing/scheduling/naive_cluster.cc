@@ -77,7 +77,7 @@ void NaiveCluster::forDomain(const base::Symbol& key, const kubeapi::Node& node,
   }
 }
 
-// Terms without a word on namespaces only.
+// Supports only affinity terms that set neither namespaces nor namespaceSelector.
 bool NaiveCluster::peersAllow(const kubeapi::Pod& pod, const kubeapi::Node& node) const {
   const auto selected = [](const kubeapi::PodAffinityTerm& term, const kubeapi::Pod& owner,
                            const kubeapi::Pod& other) {
@@ -118,7 +118,7 @@ bool NaiveCluster::peersAllow(const kubeapi::Pod& pod, const kubeapi::Node& node
   return apart;
 }
 
-// Honours node affinity and ignores taints, the defaults.
+// Uses the default policies, which honour node affinity and ignore taints.
 bool NaiveCluster::spreadAllows(const kubeapi::Pod& pod, const kubeapi::Node& node) const {
   const auto has_keys = [&](const kubeapi::Node& any) {
     return std::all_of(pod.spec.spread.begin(), pod.spec.spread.end(), [&](const auto& each) {
@@ -173,7 +173,7 @@ bool NaiveCluster::volumesAllow(const kubeapi::Pod& pod, const kubeapi::Node& no
   for (const auto& volume : pod.spec.volumes) {
     const auto wanted = volume_zones_.find(volume.claim_name.str());
     const bool anywhere = wanted == volume_zones_.end() || wanted->second.empty();
-    // A cluster of one zone may have nodes without a label.
+    // A node without a zone label passes, because single-zone clusters may omit the label.
     if (!anywhere && zone != nullptr && zone->view() != wanted->second) return false;
     there.insert(volume.claim_name);
   }

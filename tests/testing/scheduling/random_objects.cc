@@ -52,7 +52,8 @@ PodBuilder RandomObjects::pod(const std::string& name) {
   return pod;
 }
 
-// About volumes and other pods: each one in `rarity` pods or more often.
+// Adds affinity, anti-affinity, spread constraints and claims, each with a probability of at least
+// 1 / `rarity`.
 void RandomObjects::addRules(PodBuilder& pod, std::uint64_t rarity) {
   const auto app = [&] { return "app=" + pick({"x", "y", "z"}); };
   const auto key = [&] { return pick({"kubernetes.io/hostname", "topology.kubernetes.io/zone"}); };

@@ -1,5 +1,5 @@
-// RandomObjects: nodes and pods of a small made-up cluster for randomised tests: few names, labels
-// and sizes, so that every rule meets its cases often. Not thread safe; the generator outlives it.
+// RandomObjects generates nodes and pods for randomised tests. It uses only a few names, labels and
+// sizes, so that scheduling constraints often interact. The Rng must outlive it. Not thread safe.
 #pragma once
 
 #include <cstdint>
@@ -14,10 +14,10 @@ namespace stowage::testing {
 
 class RandomObjects {
  public:
-  static constexpr int kClaims = 6;  // pods may name the claims c0, c1, ...
+  static constexpr int kClaims = 6;  // Pods can refer to the claims c0, c1 and so on.
 
-  // `roomy`: few nodes with room for everybody, so that only volumes and other pods keep a pod
-  // away.
+  // With `roomy` there are a few very large nodes, so that only volumes and inter-pod constraints
+  // can make a pod unschedulable.
   explicit RandomObjects(base::Rng& rng, bool roomy = false) : rng_(rng), roomy_(roomy) {}
 
   std::string pick(const std::vector<std::string>& from) { return from[rng_.below(from.size())]; }

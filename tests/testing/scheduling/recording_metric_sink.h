@@ -1,4 +1,4 @@
-// RecordingMetricSink: keeps every value, by name and labels. Not thread safe.
+// RecordingMetricSink stores metric values by name and labels. Not thread safe.
 #pragma once
 
 #include <map>
@@ -26,8 +26,9 @@ class RecordingMetricSink final : public base::MetricSink {
     return cell(name, labels);
   }
 
-  // Value of a counter or gauge, number of observations of a histogram; 0 when there is none.
-  // `labels` as "result=scheduled,profile=p", in the order they were given.
+  // Returns the value of a counter or gauge, or a histogram's number of observations, or 0 for an
+  // unknown series. Write `labels` as "result=scheduled,profile=p", in the order of their
+  // registration.
   [[nodiscard]] double value(const std::string& name, const std::string& labels = "") const {
     const auto found = cells_.find(name + "{" + labels + "}");
     return found == cells_.end() ? 0 : found->second->total;
@@ -36,7 +37,7 @@ class RecordingMetricSink final : public base::MetricSink {
     const auto found = cells_.lower_bound(name + "{");
     return found != cells_.end() && found->first.starts_with(name + "{");
   }
-  // All cells as "name{labels}", for messages.
+  // Returns all series as "name{labels}", for failure messages.
   [[nodiscard]] std::vector<std::string> names() const {
     std::vector<std::string> all;
     for (const auto& [name, unused] : cells_) all.push_back(name);

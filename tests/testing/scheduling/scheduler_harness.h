@@ -1,5 +1,5 @@
-// SchedulerHarness: a whole Scheduler on fakes and a clock that moves by hand. It checks its caches
-// at every decision. Not thread safe.
+// SchedulerHarness runs a complete Scheduler with fake ports and a manual clock. The scheduler
+// verifies its caches at every decision. Not thread safe.
 #pragma once
 
 #include <memory>
@@ -36,7 +36,7 @@ struct HarnessOptions {
   bool with_reader = true;
   std::vector<scheduling::ExtenderSpec> extenders;
   kubeapi::SchedulerFeatures features;
-  bool preemption = false;  // an evictor, and budgets that are known
+  bool preemption = false;  // Provides an evictor and access to PodDisruptionBudgets.
   bool reject_known_failures = true;
   std::vector<scheduling::BindingPluginFactory> plugins = scheduling::bindingPlugins();
   base::Duration initial_backoff = std::chrono::seconds(1);
@@ -53,23 +53,23 @@ class SchedulerHarness {
  public:
   explicit SchedulerHarness(const HarnessOptions& options = HarnessOptions());
 
-  // Tries pods until none is due; returns the number of attempts.
+  // Schedules pods until none is ready for an attempt, and returns the number of attempts.
   int settle();
-  // Moves time and lets due timers act.
+  // Advances the clock, and runs the timers that are due.
   void advance(base::Duration step);
 
-  // The n-th bind request and its answers; the pod as the watch will show it.
+  // Delivers the result of the bind request with this index.
   void answerBind(std::size_t index, scheduling::BindOutcome outcome,
                   const std::string& message = "");
-  // Answers every bind so far with success, and lets the watch show the pods bound.
+  // Lets all bind requests so far succeed, and delivers the bound pods as watch events.
   void confirmAll();
-  // The pod that was seen last under that name; null when there is none.
+  // Returns the latest version of the pod, or null if there is none.
   [[nodiscard]] kubeapi::PodPtr seen(std::string_view pod_name) const;
-  // Node of the last bind request for that pod; "" when there is none.
+  // Returns the node of the pod's last bind request, or an empty string if there is none.
   [[nodiscard]] std::string boundTo(std::string_view pod_name) const;
-  // Notes of the events with this reason.
+  // Returns the notes of the events with this reason.
   [[nodiscard]] std::vector<std::string> notes(std::string_view reason) const;
-  // Message of the last status patch; "" when there is none.
+  // Returns the message of the last status patch, or an empty string if there is none.
   [[nodiscard]] std::string lastCondition() const;
 
   base::ManualClock clock;
@@ -85,12 +85,13 @@ class SchedulerHarness {
   RecordingGangGauges gang_gauges;
   std::unique_ptr<scheduling::Scheduler> scheduler;
 
-  // Shorthand: the pod or node comes.
+  // Delivers the watch event for a new pod or node.
   void add(const kubeapi::PodPtr& pod);
   void add(const kubeapi::NodePtr& node) {
     scheduler->handle(scheduling::NodeChange{nullptr, node});
   }
-  // Shorthand: a storage object, or its builder, comes or changes; it goes.
+  // see() delivers the watch event for a new or changed storage object, and lose() for a deleted
+  // one. Both also accept builders.
   template <typename Given>
   void see(const Given& given) {
     scheduler->handle(::stowage::testing::seen(given));
@@ -105,11 +106,11 @@ class SchedulerHarness {
   }
 
  private:
-  std::vector<kubeapi::PodPtr> pods_;  // last seen, by uid
+  std::vector<kubeapi::PodPtr> pods_;  // The latest version of each pod.
   std::size_t answered_ = 0;
 };
 
-// The pod as the watch shows it once it is bound.
+// Returns a copy of the pod as a watch would show it after its binding.
 kubeapi::PodPtr boundCopy(const kubeapi::PodPtr& pod, base::Symbol node);
 
 }  // namespace stowage::testing

@@ -1,4 +1,4 @@
-// Events about storage objects, as the watches deliver them.
+// These functions build watch events for storage objects.
 #pragma once
 
 #include <memory>
@@ -7,7 +7,8 @@
 
 namespace stowage::testing {
 
-// The object comes or changes. Takes builders too: seen(makeClaim("c")).
+// seen() reports a new or changed object, and gone() a deleted one. Both also accept builders, as
+// in seen(makeClaim("c")).
 template <typename T>
 scheduling::ObjectChange<T> seenObject(const std::shared_ptr<const T>& object) {
   return {nullptr, object};
