@@ -1,4 +1,5 @@
-// The rules of the eviction webhook, together with the leader that releases the held pods.
+// Tests for the eviction webhook, together with the leader that releases the pods whose eviction is
+// held.
 #include "drains/eviction_holds.h"
 
 #include <gmock/gmock.h>
@@ -71,7 +72,7 @@ TEST_F(Holds, APodOnANodeThatIsNotReadyIsNeitherHeldNorReliedOn) {
   EXPECT_EQ(ask(withoutBudget("web", {"b"})), Verdict::kAllowed);
 }
 
-TEST_F(Holds, PodsThatCannotStartFirstAreAllowedAtOnce) {
+TEST_F(Holds, EvictionsAreAllowedAtOnceIfTheNewPodCannotStartFirst) {
   withoutBudget("recreate").allows_surge = false;
   withoutBudget("scaled").autoscaler = ModelWorkload::Autoscaler();
   withoutBudget("selected").selected_by_hash = true;
@@ -122,7 +123,7 @@ TEST_F(Holds, WithoutALeaderTheHoldEndsAfterThirtySeconds) {
   EXPECT_EQ(heldFor(withoutBudget("web")), 30s);
 }
 
-TEST_F(Holds, APodWaitsWhileTheLeaderIsBusyReleasingOthers) {
+TEST_F(Holds, AHoldContinuesWhileTheLeaderIsBusyReleasingOtherPods) {
   withoutBudget("first").startup = 40s;
   ModelWorkload& last = withoutBudget("last");
   last.denies_patches = true;
@@ -137,7 +138,7 @@ TEST_F(Holds, APodWaitsWhileTheLeaderIsBusyReleasingOthers) {
   EXPECT_TRUE(cluster.podsOn("a").empty());
 }
 
-TEST_F(Holds, ASpotNodeLeavesTimeForTheGracefulStop) {
+TEST_F(Holds, AHoldOnASpotNodeLeavesTimeForGracefulTermination) {
   cordon();
   labelNode("karpenter.sh/capacity-type", "spot");
   cluster.registry_down = true;
@@ -150,7 +151,7 @@ TEST_F(Holds, ASpotNodeLeavesTimeForTheGracefulStop) {
   EXPECT_EQ(heldFor(withoutBudget("late")), 20s);
 }
 
-TEST_F(Holds, SpotNodesWithAShortNoticeHoldNothing) {
+TEST_F(Holds, NoEvictionIsHeldOnSpotNodesWithAShortNotice) {
   PodBuilder quick = makePod("quick");
   quick.edit().spec.termination_grace_seconds = 1;
   const ModelWorkload& web = withoutBudget(quick);
@@ -200,7 +201,7 @@ TEST_F(Holds, DuringABrokenRolloutTheFormerRevisionGetsASurgePod) {
   EXPECT_TRUE(cluster.podsOn("a").empty());
 }
 
-TEST_F(Holds, ARolloutIsAwaitedBeforeItsFirstPodExists) {
+TEST_F(Holds, AHoldWaitsForARolloutThatHasNoNewPodYet) {
   ModelWorkload& web = withoutBudget("web");
   cordon();
   web.over_quota = true;
@@ -250,7 +251,7 @@ TEST_F(Holds, AReplicaThatCrashesIsNotWaitedFor) {
   EXPECT_EQ(ask(web), Verdict::kAllowed);
 }
 
-TEST_F(Holds, AnAbortedDrainGetsItsPodBackAndOneMoreHold) {
+TEST_F(Holds, AfterAnAbortedDrainThePodIsGivenBackAndHeldOnlyOnceMore) {
   const ModelWorkload& web = withoutBudget("web");
   cordon();
   for (int drain = 0; drain < 2; ++drain) {
@@ -272,7 +273,7 @@ TEST_F(Holds, AnAbortedDrainGetsItsPodBackAndOneMoreHold) {
   EXPECT_EQ(ask(web), Verdict::kHeld);
 }
 
-TEST_F(Holds, AnUncordonUndoesEverything) {
+TEST_F(Holds, AnUncordonRemovesTheAnnotationAndTheSurgePod) {
   const ModelWorkload& web = withoutBudget("web");
   cordon();
   run(15s, true);
@@ -284,7 +285,7 @@ TEST_F(Holds, AnUncordonUndoesEverything) {
   EXPECT_EQ(web.members.size(), 1U);
 }
 
-TEST_F(Holds, AScaleDownToZeroEndsAReleasedPod) {
+TEST_F(Holds, AScaleDownToZeroDeletesAReleasedPod) {
   ModelWorkload& web = withoutBudget("web");
   cordon();
   run(10s, true);
@@ -294,7 +295,7 @@ TEST_F(Holds, AScaleDownToZeroEndsAReleasedPod) {
   EXPECT_TRUE(web.members.empty());
 }
 
-TEST_F(Holds, ACordonStartsNoPodUnlessTheSelfTestFails) {
+TEST_F(Holds, ACordonStartsNoSurgePodWhileTheWebhookWorks) {
   deploy("web");
   cordon();
   for (int minute = 0; minute < 15; ++minute) {
@@ -310,7 +311,7 @@ TEST_F(Holds, ACordonStartsNoPodUnlessTheSelfTestFails) {
   EXPECT_EQ(released(), 0);
 }
 
-TEST_F(Holds, ABlockedPodKeepsItsSurgePodBeyondTheDeadline) {
+TEST_F(Holds, APodThatItsBudgetBlocksKeepsItsSurgePodBeyondTheDeadline) {
   ModelWorkload& slow = deploy("slow");
   slow.startup = 40min;
   const ModelWorkload& unselected = deploy("unselected");
@@ -323,7 +324,7 @@ TEST_F(Holds, ABlockedPodKeepsItsSurgePodBeyondTheDeadline) {
   EXPECT_EQ(cluster.podsOn("a").size(), 1U);
 }
 
-TEST_F(Holds, AnnotationsThatWereCopiedOrPostdatedCountForNothing) {
+TEST_F(Holds, CopiedPostdatedOrMalformedAnnotationsAreIgnored) {
   const ModelWorkload& web = withoutBudget("web");
   ModelPod& pod = *web.members[0];
   cordon();

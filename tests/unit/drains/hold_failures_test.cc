@@ -1,4 +1,4 @@
-// Holds while nodes are lost, watches are late, and calls or writes fail.
+// Tests for held evictions while nodes are lost, watches are stale, and calls or writes fail.
 #include <gmock/gmock.h>
 
 #include "base/text.h"
@@ -12,7 +12,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using HoldFailures = Holds;
 
-TEST_F(HoldFailures, TheSurgePodOutlivesADeletedNodeUntilItsDeploymentWantsNoPod) {
+TEST_F(HoldFailures, TheSurgePodStaysAfterTheNodeIsDeletedUntilAScaleToZero) {
   ModelWorkload& held = withoutBudget("held");
   deploy("blocked");
   cordon();
@@ -66,7 +66,7 @@ TEST_F(HoldFailures, AnEvictorThatRetriesEveryTwoMinutesCausesNoOutage) {
   EXPECT_TRUE(cluster.podsOn("a").empty());
 }
 
-TEST_F(HoldFailures, CordonsThatTheWatchHasNotShownAreReadOnce) {
+TEST_F(HoldFailures, EachNodeIsReadOnceIfTheWatchHasNotShownItsCordon) {
   const ModelWorkload& web = withoutBudget("web");
   const ModelWorkload& pair = withoutBudget("pair", {"a", "b"});
   cluster.watches_frozen = true;
@@ -129,7 +129,7 @@ TEST_F(HoldFailures, AFailedReleaseOfABlockedPodIsRepeatedWithinSeconds) {
   EXPECT_EQ(released(), 1);
 }
 
-TEST_F(HoldFailures, AHoldOutlastsAnAdmissionWebhookThatIsDown) {
+TEST_F(HoldFailures, AHoldContinuesWhileAnAdmissionWebhookIsDown) {
   withoutBudget("released");
   cordon();
   run(10s, true);
@@ -164,7 +164,7 @@ TEST_F(HoldFailures, ASlowPlanDelaysNoRelease) {
   }
 }
 
-TEST_F(HoldFailures, TheSecondRestartOfTheSurgePodLeadsToAFreshPod) {
+TEST_F(HoldFailures, TheSurgePodIsReplacedAfterItsSecondRestart) {
   ModelWorkload& web = withoutBudget("web");
   web.second_pod = ModelWorkload::SecondPod::kCrashes;
   cordon();
@@ -176,7 +176,7 @@ TEST_F(HoldFailures, TheSecondRestartOfTheSurgePodLeadsToAFreshPod) {
   EXPECT_THAT(notHeldEvents(), ElementsAre(HasSubstr("keeps crashing")));
 }
 
-TEST_F(HoldFailures, ASurgePodThatASpreadConstraintBlocksLeadsToAFreshPod) {
+TEST_F(HoldFailures, TheSurgePodIsReplacedIfASpreadConstraintBlocksIt) {
   ModelWorkload& web =
       withoutBudget(makePod("web").scheduler("default-scheduler").spread(1, "zone", "app=web"));
   web.grace = 5min;
@@ -190,7 +190,7 @@ TEST_F(HoldFailures, ASurgePodThatASpreadConstraintBlocksLeadsToAFreshPod) {
   EXPECT_THAT(notHeldEvents(), ElementsAre(HasSubstr("matchLabelKeys")));
 }
 
-TEST_F(HoldFailures, APauseUntilTheDeadlineIsTheSignalOfAnOlderLeader) {
+TEST_F(HoldFailures, AHoldEndsIfAnOlderVersionPausesReleasesUntilTheDeadline) {
   const ModelWorkload& web = withoutBudget("web");
   cordon();
   EXPECT_EQ(ask(web), Verdict::kHeld);
@@ -227,7 +227,7 @@ TEST_F(HoldFailures, TheDeletionOfAHeldPodIsReported) {
   EXPECT_THAT(notHeldEvents(), ElementsAre(HasSubstr("deleted during its hold")));
 }
 
-TEST_F(HoldFailures, ANewLeaderReportsOnlyTheOutagesOfTheHandover) {
+TEST_F(HoldFailures, ANewLeaderReportsOnlyTheOutagesDuringTheLeaderChange) {
   cluster.rebalancer_hangs = true;
   cordon();
   for (const char* name : {"earlier", "recent"}) {

@@ -1,4 +1,4 @@
-// Which pods are held or delayed, and for how long.
+// Tests which evictions the webhook holds or delays, and for how long.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
@@ -43,7 +43,7 @@ TEST_F(HoldLimits, AllNamespacesHoldsSystemPodsThatNoBudgetBlocks) {
   EXPECT_EQ(blocked.members.size(), 1U);
 }
 
-TEST_F(HoldLimits, OnlyAHostPathThatIsReadOnlyOrASocketIsIgnored) {
+TEST_F(HoldLimits, AHostPathPreventsAHoldUnlessItIsReadOnlyOrASocket) {
   cordon();
   const auto verdict_with = [&](const char* source, bool init_only_reads) {
     const std::string json = fmt::format(R"({{"metadata":{{"name":"a"}},"spec":{{
@@ -64,7 +64,8 @@ TEST_F(HoldLimits, OnlyAHostPathThatIsReadOnlyOrASocketIsIgnored) {
   EXPECT_EQ(verdict_with(R"({"path":"/data"})", false), Verdict::kUnprotected);
 }
 
-// The open nodes have capacity for one more pod.
+// The schedulable nodes have capacity for only one more pod. A spare replica, whose workload has
+// another ready pod, must not take it from a workload's last replica.
 class SpareReplicas : public Holds {
  protected:
   SpareReplicas() {
@@ -77,7 +78,7 @@ class SpareReplicas : public Holds {
   ModelWorkload& single_ = withoutBudget("single");
 };
 
-TEST_F(SpareReplicas, WaitUntilTheLastReplicaHasItsPlace) {
+TEST_F(SpareReplicas, WaitUntilTheSurgePodOfALastReplicaIsScheduled) {
   EXPECT_EQ(ask(pair_), Verdict::kHeld);
   EXPECT_EQ(ask(single_), Verdict::kHeld);
   cluster.run(2s, 1s);
@@ -85,7 +86,7 @@ TEST_F(SpareReplicas, WaitUntilTheLastReplicaHasItsPlace) {
   EXPECT_EQ(ask(pair_), Verdict::kAllowed);
 }
 
-TEST_F(SpareReplicas, DoNotGetThePlaceOfACrashingSurgePod) {
+TEST_F(SpareReplicas, DoNotTakeTheCapacityOfACrashingSurgePod) {
   single_.second_pod = ModelWorkload::SecondPod::kCrashes;
   for (auto time = 0s; time < 45s; time += 1s) {
     cluster.drain("a");
@@ -125,7 +126,7 @@ class KarpenterHolds : public Holds {
     *claim_ = *kubeapi::Decoder<kubeapi::NodeClaim>().object(json).value();
     cluster.node_claims = {claim_, std::make_shared<kubeapi::NodeClaim>()};
   }
-  // Its surge pod waits for the node of the second NodeClaim.
+  // Adds a workload whose surge pod stays pending, as if it waited for the second NodeClaim's node.
   ModelWorkload& pending(const std::string& name) {
     return withoutBudget(makePod(name).nodeSelector("pool", "new"));
   }
@@ -139,7 +140,7 @@ TEST_F(KarpenterHolds, APendingPodWaitsLongerOnlyWhileANodeIsLaunching) {
   EXPECT_EQ(heldFor(pending("api")), 90s);
 }
 
-TEST_F(KarpenterHolds, ABoundPodGetsNinetySecondsOrTwiceItsUsualTime) {
+TEST_F(KarpenterHolds, ABoundSurgePodGetsNinetySecondsOrTwiceTheUsualStartupTime) {
   EXPECT_EQ(heldFor(withoutBudget("web")), 2 * kTick + 90s);
   const ModelWorkload& slow = withoutBudget("slow");
   cluster.edit(*slow.members[0],
@@ -147,7 +148,7 @@ TEST_F(KarpenterHolds, ABoundPodGetsNinetySecondsOrTwiceItsUsualTime) {
   EXPECT_EQ(heldFor(slow), 2 * kTick + 4min);
 }
 
-TEST_F(KarpenterHolds, TheTerminationDeadlineLeavesTimeToStop) {
+TEST_F(KarpenterHolds, AHoldEndsEarlyEnoughForTheNodeClaimsTerminationDeadline) {
   claim_->termination_grace_period = "3m";
   EXPECT_EQ(heldFor(pending("web")), 3min - 30s);
   claim_->termination_time = cluster.clock.wallNow() + 1min;
@@ -161,7 +162,7 @@ TEST_F(KarpenterHolds, ASpotNodeKeepsItsShortLimitUnlessTheRemovalIsVoluntary) {
   EXPECT_EQ(ask(pending("api")), Verdict::kUnprotected);
 }
 
-TEST_F(KarpenterHolds, AnExpiryCountsAsVoluntary) {
+TEST_F(KarpenterHolds, AnExpiredNodeClaimCountsAsAVoluntaryRemoval) {
   const auto decoded = kubeapi::Decoder<kubeapi::NodeClaim>().object(
       R"({"metadata":{"name":"a"},"spec":{"expireAfter":"720h"}})");
   claim_->expire_after = decoded.value()->expire_after;
@@ -188,7 +189,7 @@ TEST_F(KarpenterHolds, ASurgePodThatASpreadConstraintBlocksWaitsForALaunchingNod
   EXPECT_LE(without_launch, 20s + 3 * kTick);
 }
 
-TEST_F(KarpenterHolds, AnEvictionBeforeKarpentersOwnKeepsNinetySeconds) {
+TEST_F(KarpenterHolds, TheLimitIsNinetySecondsUntilTheNodeClaimIsDeleted) {
   claim_->meta.deletion_time.reset();
   EXPECT_EQ(heldFor(pending("web")), 90s);
 }

@@ -1,4 +1,4 @@
-// Surge pods beside the other pods and controllers of a cluster.
+// Tests how surge pods interact with the other pods and controllers of a cluster.
 #include <gmock/gmock.h>
 
 #include <nlohmann/json.hpp>
@@ -59,9 +59,9 @@ class Surge : public StartFirst {
   }
 };
 
-// ---- turns ----
+// ---- taking turns when more than maxStartingPods pods are blocked ----
 
-TEST_F(Surge, ADrainWithoutSignsOnTheLastOf30NodesFinishesWithinTheLimitOfEks) {
+TEST_F(Surge, AnUnannouncedDrainOfTheLastOf30NodesMeetsTheEksTimeout) {
   for (int i = 10; i < 40; ++i) {
     const std::string node = "old-" + std::to_string(i);
     addCordonedNode(node);
@@ -72,7 +72,8 @@ TEST_F(Surge, ADrainWithoutSignsOnTheLastOf30NodesFinishesWithinTheLimitOfEks) {
   for (int minute = 0; minute < 45; ++minute) {
     run(1min);
     ASSERT_LE(released(),
-              cluster.config.start_first.max_starting_pods + 1);  // One is on the drained node.
+              // The additional pod is on the drained node.
+              cluster.config.start_first.max_starting_pods + 1);
   }
   cluster.clock.advance(72h);
   run(3min);
@@ -82,7 +83,7 @@ TEST_F(Surge, ADrainWithoutSignsOnTheLastOf30NodesFinishesWithinTheLimitOfEks) {
   RecordProperty("seconds_days_later", static_cast<int>(days_later / 1s));
 }
 
-TEST_F(Surge, AnOldCordonRarelyHasASurgePodAndItsDrainStillFinishes) {
+TEST_F(Surge, ALongCordonedNodeRarelyHasASurgePodButItsDrainFinishes) {
   const ModelWorkload& web = deploy("web");
   cordon();
   run(3h);
@@ -100,7 +101,7 @@ TEST_F(Surge, TheLongPauseOfAnEarlierVersionDoesNotBlockADrain) {
   EXPECT_LE(drainBySelector(web), 1min);
 }
 
-TEST_F(Surge, AnEvictionEndsThePauseAndTakesTheTurnOfAnIdleNode) {
+TEST_F(Surge, ANodeWithEvictionsTakesPrecedenceOverOneThatIsOnlyCordoned) {
   configure("Disabled", "enabled: true, maxStartingPods: 1");
   deploy("web");
   deploy("plain").min_available.reset();
@@ -116,7 +117,7 @@ TEST_F(Surge, AnEvictionEndsThePauseAndTakesTheTurnOfAnIdleNode) {
   EXPECT_TRUE(cluster.podsOn("a").empty());
 }
 
-TEST_F(Surge, APodThatNeverBecomesReadyYieldsItsTurnButASlowOneStartsInTheEnd) {
+TEST_F(Surge, ANeverReadyPodLetsOthersStartAndASlowPodEventuallyStarts) {
   configure("Disabled", "enabled: true, maxStartingPods: 1");
   deploy("a-broken").never_ready = true;
   deploy("b-web");
@@ -160,7 +161,7 @@ TEST_F(Surge, PodsThatADrainEvictsOneByOneGetScarceCapacityFirst) {
   EXPECT_EQ(released(), 1);
 }
 
-TEST_F(Surge, ACordonLeavesTheCapacityThatTheOtherPodsOfTheNodeNeed) {
+TEST_F(Surge, SurgePodsLeaveCapacityForTheOtherPodsOfACordonedNode) {
   leaveOneCore();
   cluster.add(makePod("db").owner("StatefulSet", "db").cpu("500m").edit(), {"a"});
   deploy("api");
@@ -193,7 +194,7 @@ TEST_F(Surge, ADrainReleasesAPodAgainWhileAQuotaRefusesItsSurgePod) {
   EXPECT_EQ(metric("start_first_releases_total", "purpose=drain"), 2);
 }
 
-TEST_F(Surge, WorkloadsThatNeverGetTheirPodsDoNotBlockADrain) {
+TEST_F(Surge, OtherWorkloadsThatExceedTheirQuotaDoNotBlockADrain) {
   deploy("web");
   cordon();
   for (int i = 0; i < 60; ++i) {
@@ -222,7 +223,7 @@ TEST_F(Surge, AnAutoscalerOnMemoryPreventsTheSurgeButOneOnCpuDoesNot) {
   EXPECT_EQ(cluster.podsOn("a").size(), 1U);
 }
 
-TEST_F(Surge, TheRebalancerEvictsFirstBesideAnAutoscalerOnMemory) {
+TEST_F(Surge, TheRebalancerEvictsFirstIfAnAutoscalerScalesOnMemory) {
   ModelWorkload& cache = deploy("cache", {"a", "c"});
   cache.min_available = 1;
   cache.autoscaler = {.resource = "memory"};
@@ -232,7 +233,7 @@ TEST_F(Surge, TheRebalancerEvictsFirstBesideAnAutoscalerOnMemory) {
   EXPECT_EQ(cache.replicas, 2U);
 }
 
-TEST_F(Surge, WithoutThePermissionASurgeEndsAtTheFirstAddedReplica) {
+TEST_F(Surge, IfAutoscalersAreUnreadableASurgeEndsAtTheFirstScaleUp) {
   cluster.may_read_autoscalers = false;
   ModelWorkload& cache = deploy("cache");
   cache.autoscaler = {.resource = "memory"};
@@ -242,7 +243,7 @@ TEST_F(Surge, WithoutThePermissionASurgeEndsAtTheFirstAddedReplica) {
   EXPECT_EQ(released(), 0);
 }
 
-// ---- undoing ----
+// ---- undoing a release ----
 
 TEST_F(Surge, AnUndoDeletesTheNewPodAlthoughOldOnesShareANode) {
   const ModelWorkload& web = deploy("web", {"a", "a"});
@@ -306,7 +307,7 @@ TEST_F(Surge, AnUndoWorksWithTheAdmissionPolicyOfAnEarlierChart) {
   EXPECT_EQ(web.pods, before);
 }
 
-TEST_F(Surge, APodThatIsReadyOnlyAsLeaderIsEvictedFirstNextTime) {
+TEST_F(Surge, APodIsEvictedFirstNextTimeIfItsSurgePodNeverBecameReady) {
   ModelWorkload& leader = deploy(makePod("leader").annotation("stowage.dev/movable", "true"));
   leader.min_available.reset();
   leader.never_ready = true;
@@ -326,7 +327,7 @@ TEST_F(Surge, WithAFullQuotaTheNextMoveEvictsFirst) {
   EXPECT_TRUE(cluster.podsOn("a").empty());
 }
 
-TEST_F(Surge, EditingTheAnnotationDoesNotExtendATurn) {
+TEST_F(Surge, EditingTheAnnotationDoesNotExtendTheDrainTimeout) {
   ModelPod& pod = *deploy("web").members[0];
   configure("Disabled", "enabled: true, drainTimeout: 3m");
   cordon(true, kRemovalTaint);
@@ -399,7 +400,7 @@ TEST_F(Surge, APodOfAnotherSchedulerIsReleasedIfItCanPreemptNothing) {
   EXPECT_EQ(released(), 1);
 }
 
-TEST_F(Surge, ASurgePodThatAnotherSchedulerCouldPreemptForStaysOnlyBriefly) {
+TEST_F(Surge, ASurgePodIsRemovedSoonIfAnotherSchedulerCouldPreemptForIt) {
   const ModelWorkload& dns = deploy(makePod("dns").scheduler("default-scheduler").priority(1000));
   cordon();
   runUntilRelease();
@@ -431,7 +432,7 @@ TEST_F(Surge, ADrainKeepsReplicasInTwoZones) {
   EXPECT_EQ(web.members.back()->node(), "empty");
 }
 
-// ---- which pods surge ----
+// ---- which pods get a surge pod ----
 
 TEST_F(Surge, FinishedPodsBlockNeitherADrainNorAMove) {
   deploy("web").finished_pods = 2;
@@ -444,7 +445,7 @@ TEST_F(Surge, FinishedPodsBlockNeitherADrainNorAMove) {
   EXPECT_TRUE(cluster.podsOn("a").empty());
 }
 
-TEST_F(Surge, EmptyDirDataNeedsASignOfADrainOrTheAnnotation) {
+TEST_F(Surge, APodWithAnEmptyDirIsReleasedOnlyDuringADrainOrIfMovable) {
   deploy(withEmptyDir("cache"));
   deploy(withEmptyDir("scratch").annotation("stowage.dev/movable", "true"));
   cordon();

@@ -1,6 +1,7 @@
-// The twin test plays each story with and without Stowage, and compares what a user sees. It knows
-// no rule of the product, so it also finds rules that are wrong or missing. STOWAGE_STORIES says
-// how many stories to play, and STOWAGE_FIRST_STORY gives the first seed.
+// This test runs each random drain scenario ("story") with Stowage and without it (the control),
+// and compares what a user sees. It uses none of the product's logic, so it also finds rules that
+// are wrong or missing. STOWAGE_STORIES sets the number of scenarios, and STOWAGE_FIRST_STORY the
+// first seed.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -36,7 +37,8 @@ int total(const DrainOutcome& outcome, Field field) {
   return sum;
 }
 
-// The new pod has capacity, and is ready before the deadline and while the old machine is on.
+// Returns true if the new pod has capacity, and becomes ready before the hold's deadline and before
+// the old machine is switched off.
 bool canStartInTime(const DrainStory& story, const DrainStory::Workload& workload) {
   if (story.capacity != Capacity::kPlenty || story.fault == Fault::kNoScheduler) return false;
   for (const Kind kind : {Kind::kRecreate, Kind::kStatefulSet, Kind::kSecondPodCrashes,
@@ -77,7 +79,7 @@ std::set<Harm> compare(const DrainStory& story, const DrainOutcome& with,
       total(control, &Seen::seconds_down) + story.retry * total(with, &Seen::outages))
     harms.insert(kLongerOutage);
   if (total(with, &Seen::is_down) > total(control, &Seen::is_down)) harms.insert(kMoreDown);
-  // An evictor that rarely retries meets two holds of each pod.
+  // If an evictor rarely retries, the eviction of each pod can be held twice.
   const int holds = (kHoldSeconds + 2 * story.retry) * (story.one_by_one ? workloads : 1);
   if (control.drained_at && !with.drained_at &&
       (!story.timeout || *story.timeout > *control.drained_at + holds))
@@ -92,9 +94,9 @@ std::set<Harm> compare(const DrainStory& story, const DrainOutcome& with,
   return harms;
 }
 
-// If pods compete for capacity, or can land on the node that is drained next, either side can be
-// lucky. A harm then counts only if Stowage has it in every order of scheduling, and the control
-// avoids it in several.
+// If pods compete for capacity, or can land on the node that is drained next, the outcome depends
+// on the order of scheduling. A harm then counts only if it occurs with Stowage in every order, and
+// the control avoids it in several.
 std::set<Harm> harmsOf(const DrainStory& story) {
   constexpr std::uint64_t kOrders = 16;
   const DrainOutcome with = playDrainStory(story, true, 0);
@@ -120,15 +122,16 @@ bool hasPodOnOpenNode(const DrainStory& story, const DrainStory::Workload& workl
   return workload.nodes.find_first_of(story.second_drain ? "c" : "bc") != std::string::npos;
 }
 
-// Some of its pods are replaced at once, although they have no sibling on an open node.
+// Returns true if some of the workload's pods are evicted at once, although it has no pod on a
+// schedulable node.
 bool isNeitherHeldNorDelayed(const DrainStory& story, const DrainStory::Workload& workload) {
   if (hasPodOnOpenNode(story, workload)) return false;
   return workload.nodes.size() > 1 || workload.kind == Kind::kRecreate ||
          workload.kind == Kind::kStatefulSet;
 }
 
-// Returns the name of the situation that explains the harm, or "". docs/reference/drains.md warns
-// of each.
+// Returns the known limitation that explains the harm, or an empty string. docs/reference/drains.md
+// documents each of them.
 std::string_view exceptionFor(const DrainStory& story, Harm harm) {
   const auto any = [&](const auto& matches) {
     return std::ranges::any_of(story.workloads, matches);
@@ -156,13 +159,15 @@ std::string_view exceptionFor(const DrainStory& story, Harm harm) {
   if (!has_several) return {};
   // Quota goes to whichever controller asks first after a pod has ended.
   if (story.capacity == Capacity::kFullQuota) return "workloads share a full quota";
-  // Such pods may be the last ones of their own workload, so delaying them could do the same harm.
+  // These pods may be the last replicas of their own workload, so delaying their eviction could
+  // cause the same harm.
   if (is_short && any([&](const auto& each) { return isNeitherHeldNorDelayed(story, each); }))
     return "pods that are not delayed take scarce capacity";
-  // A change of the leader takes longer than spare replicas may be delayed.
+  // A change of the leader takes longer than the webhook may delay the eviction of a spare replica.
   if (is_short && story.fault == Fault::kNewLeader)
     return "capacity is scarce, and there is no leader";
-  // The pod either stays in its backoff, or is removed and can lose its place to a later eviction.
+  // The surge pod either stays in its crash backoff, or is removed and can lose its capacity to a
+  // pod that is evicted later.
   if (is_short && has_crashes) return "the second pod crashes, and capacity is scarce";
   // The capacity goes to the last replica of another workload, whose surge pod can use it at once.
   const auto needs_surge_pod = [&](const auto& each) { return !hasPodOnOpenNode(story, each); };

@@ -1,4 +1,4 @@
-// What Stowage could save, and what other policies use.
+// Tests for compare(), which reports what Stowage could save and how many nodes other policies use.
 #include "planning/questions/compare.h"
 
 #include <gmock/gmock.h>
@@ -27,7 +27,7 @@ std::vector<std::pair<std::string, std::size_t>> nodesInUse(const Comparison& co
   return all;
 }
 
-TEST(Compare, PlacesAllButDaemonPodsAnew) {
+TEST(Compare, ReschedulesAllPodsExceptThoseOfDaemonSets) {
   SmallCluster cluster;
   for (const char* node : {"n1", "n2", "n3", "n4"}) {
     cluster.node(node);
@@ -50,7 +50,8 @@ TEST(Compare, PlacesAllButDaemonPodsAnew) {
   EXPECT_NEAR(comparison.occupations.front().loads.front().cpu, 1.1 / 4, 1e-9);
 }
 
-// A file may lack both kinds of claims. These pods run all the same.
+// An input file may lack ResourceClaims and PersistentVolumeClaims, but their pods still occupy
+// nodes.
 TEST(Compare, PodsThatCannotBeSimulatedKeepTheirNodesInUse) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").node("n3");
@@ -89,7 +90,7 @@ TEST(Compare, ARecreatedPodGetsANewEphemeralVolume) {
   EXPECT_EQ(removeNodes(cluster.snapshot, {"n1"}, nullptr)->moves.at(0).to, "n2");
 }
 
-TEST(Compare, ThreadsChangeNothingButTheTimeAndReportOneProgress) {
+TEST(Compare, SeveralThreadsGiveTheSameResultAndReportCombinedProgress) {
   SmallCluster cluster;
   for (int i = 0; i < 20; ++i) cluster.node("n" + std::to_string(i), "16");
   for (int i = 0; i < 1000; ++i)
@@ -112,7 +113,7 @@ SmallCluster fourNodesWithAPodEach() {
   return cluster;
 }
 
-TEST(Compare, TheSavingIsWeighedAndListedByPool) {
+TEST(Compare, TheSavingIsWeightedByCostAndListedByNodePool) {
   SmallCluster cluster = fourNodesWithAPodEach();
   cluster.snapshot.objects.put(testing::makeNode("gpu")
                                    .cpu("8")
@@ -142,7 +143,7 @@ TEST(Compare, TheSavingIsWeighedAndListedByPool) {
   EXPECT_THAT(priced.notes, Contains(HasSubstr("No node has the instance type g3")));
 }
 
-TEST(Compare, NodesThatAreNoWorkersCountApartAndTakeNoPods) {
+TEST(Compare, NonWorkerNodesAreNotCountedAndReceiveNoPods) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").pod("a1", "n1", "3").pod("a2", "n2", "3");
   const auto add = [&](testing::NodeBuilder node) {
@@ -160,7 +161,7 @@ TEST(Compare, NodesThatAreNoWorkersCountApartAndTakeNoPods) {
     EXPECT_EQ(each.in_use.nodes, 2U) << each.name;
 }
 
-TEST(Compare, PodsThatMayNotMoveKeepTheirNodesAndMarksAreWorthSomething) {
+TEST(Compare, UnmovablePodsKeepTheirNodesAndTheGainFromAnnotationsIsShown) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").node("n3");
   cluster.pod("job", "n1", "1", "Job").pod("only", "n2").pod("bare", "n3", "1", "");
@@ -171,7 +172,7 @@ TEST(Compare, PodsThatMayNotMoveKeepTheirNodesAndMarksAreWorthSomething) {
   EXPECT_THAT(nodesInUse(comparison), Contains(Pair("consolidate", 1)));
 }
 
-TEST(Compare, OnlySelectedNodesGoAndOnlySoFull) {
+TEST(Compare, RespectsTheNodeSelectorAndMaxFullness) {
   SmallCluster cluster = fourNodesWithAPodEach();
   const Saving two =
       compare(cluster.snapshot, {.node_selector = testing::selector("kubernetes.io/hostname!=n1")})
@@ -180,11 +181,11 @@ TEST(Compare, OnlySelectedNodesGoAndOnlySoFull) {
   EXPECT_EQ(two.after.front().pods, 1U);
   EXPECT_EQ(compare(cluster.snapshot, {.max_fullness = 0.5}).saving.freed.nodes, 2U);
   EXPECT_EQ(compare(cluster.snapshot, {.max_fullness = 0.4}).saving.freed.nodes, 0U);
-  // No node may take such a pod, but it runs.
+  // Each running pod already exceeds this limit, so no node can receive one.
   EXPECT_EQ(compare(cluster.snapshot, {.max_fullness = 0.1}).saving.freed.nodes, 0U);
 }
 
-TEST(Compare, WhatWasNotReadSavesNothing) {
+TEST(Compare, NodesWithUnreadInputDoNotCountAsSavings) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").node("n3").pod("elsewhere", "n9");
   cluster.snapshot.input.missing = {

@@ -1,4 +1,4 @@
-// Plans that remove nodes.
+// Tests for plans that remove nodes.
 #include "planning/questions/consolidation.h"
 
 #include <gmock/gmock.h>
@@ -23,7 +23,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-// Among a few nodes, the room for a lost one would keep them all.
+// In a cluster of a few nodes, spare capacity for a node failure would prevent every removal.
 const SavingOptions kNoHeadroom{.relax = {.headroom = true}};
 
 TEST(PlanRemovals, RemovesTheEmptiestNodesAndMovesEachPodOnce) {
@@ -66,7 +66,7 @@ TEST(PlanRemovals, RemovesSmallNodesBesideAnEmptierLargeOneThatMustStay) {
   EXPECT_EQ(plan.kept[0].node, "large");
 }
 
-// By resources alone one node could go, but its pod may run nowhere else.
+// By resources alone n1 could be removed, but its pod has a node selector for it.
 TEST(PlanRemovals, KeepsANodeWhosePodFitsNowhereElse) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").node("n3");
@@ -84,7 +84,7 @@ TEST(PlanRemovals, KeepsANodeWhosePodFitsNowhereElse) {
   EXPECT_EQ(plan.steps[0].moves[0].to, "n1");
 }
 
-// karpenter#9207: fifty half-empty nodes, and why can none go?
+// The question of karpenter#9207: why can none of fifty half-empty nodes be removed?
 TEST(PlanRemovals, SaysWhyHalfEmptyNodesStay) {
   SmallCluster cluster;
   for (int i = 0; i < 50; ++i) {
@@ -108,7 +108,7 @@ std::vector<std::string> nodesThatGo(const RemovalPlan& plan) {
   return names;
 }
 
-TEST(PlanRemovals, TriesEveryNodeAlsoAfterManyThatStay) {
+TEST(PlanRemovals, TriesEveryNodeEvenAfterManyCouldNotBeRemoved) {
   SmallCluster cluster;
   for (const std::string node : {"d1", "d2", "d3", "d4", "d5", "d6"}) {
     cluster.node(node).pod("a" + node, node, "3").pod("b" + node.substr(1), "spare", "500m");
@@ -117,7 +117,7 @@ TEST(PlanRemovals, TriesEveryNodeAlsoAfterManyThatStay) {
   EXPECT_THAT(nodesThatGo(planRemovals(cluster.snapshot, nullptr)), ElementsAre("spare"));
 }
 
-TEST(PlanRemovals, PodsThatWaitArePlacedFirst) {
+TEST(PlanRemovals, PendingPodsArePlacedBeforeNodesAreRemoved) {
   SmallCluster cluster;
   cluster.node("full").node("new1").node("new2").pod("a1", "full", "4");
   cluster.pod("a2", "", "3").pod("huge", "", "9");
@@ -127,7 +127,7 @@ TEST(PlanRemovals, PodsThatWaitArePlacedFirst) {
   EXPECT_THAT(plan.saving.notes.back(), HasSubstr("such as default/huge"));
 }
 
-TEST(PlanRemovals, KeepsRoomForThePodsOfANodeThatIsNotReadyOrBeingDeleted) {
+TEST(PlanRemovals, KeepsCapacityForThePodsOfANodeThatIsNotReadyOrBeingDeleted) {
   for (const bool deleted : {false, true}) {
     SmallCluster cluster;
     auto lost = std::make_shared<kubeapi::Node>(*testing::makeNode("lost").cpu("4").build());
@@ -141,20 +141,20 @@ TEST(PlanRemovals, KeepsRoomForThePodsOfANodeThatIsNotReadyOrBeingDeleted) {
   }
 }
 
-TEST(PlanRemovals, KeepsRoomForTheSuccessorOfAStatefulSetsPod) {
+TEST(PlanRemovals, KeepsCapacityToReplaceATerminatingStatefulSetPod) {
   for (const std::string owner : {"StatefulSet", "ReplicaSet"}) {
     SmallCluster cluster;
     cluster.node("busy").node("other").pod("a1", "busy", "3");
     testing::PodBuilder pod = testing::makePod("db-0").cpu("3").owner(owner, "db").node("other");
     pod.edit().meta.deletion_time = base::WallTime();
     cluster.snapshot.objects.put(pod.build());
-    // A ReplicaSet has made its new pod already.
+    // A ReplicaSet would already have created the replacement, so it needs no reserved capacity.
     EXPECT_EQ(planRemovals(cluster.snapshot, nullptr).steps.size(),
               owner == "StatefulSet" ? 0U : 1U);
   }
 }
 
-TEST(PlanRemovals, KeepsRoomForAWaitingPodWhoseClaimWasNotRead) {
+TEST(PlanRemovals, KeepsCapacityForAPendingPodWhoseClaimWasNotRead) {
   SmallCluster cluster;
   cluster.node("busy").node("spare").pod("a1", "busy", "3");
   testing::PodBuilder pod = testing::makePod("db").cpu("3");
@@ -181,7 +181,7 @@ TEST(PlanRemovals, ANodeWithAnIdleLocalVolumeStaysAndTakesPods) {
   }
 }
 
-TEST(PlanRemovals, AStaticPodOfEtcdMakesANodeOneOfTheControlPlane) {
+TEST(PlanRemovals, ANodeWithAStaticEtcdPodCountsAsAControlPlaneNode) {
   SmallCluster cluster;
   cluster.node("n1")
       .node("n2")
@@ -190,7 +190,7 @@ TEST(PlanRemovals, AStaticPodOfEtcdMakesANodeOneOfTheControlPlane) {
   EXPECT_THAT(nodesThatGo(planRemovals(cluster.snapshot, nullptr)), ElementsAre("n2"));
 }
 
-TEST(PlanRemovals, NotesWorkersBetweenWhichNotEveryPodCanMove) {
+TEST(PlanRemovals, AddsANoteIfSpotAndOnDemandNodesAreMixed) {
   SmallCluster cluster;
   cluster.snapshot.objects.put(
       testing::makeNode("n1").label("kubernetes.io/arch", "amd64").build());
@@ -210,7 +210,7 @@ TEST(PlanRemovals, NeverBringsAllReplicasOntoOneNode) {
   for (const Blocker& kept : plan.kept) EXPECT_EQ(kept.cause, Cause::kReplicasTogether);
 }
 
-TEST(PlanRemovals, TheControlPlaneNeitherGoesNorTakesPods) {
+TEST(PlanRemovals, ControlPlaneNodesAreNotRemovedAndReceiveNoPods) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").pod("a1", "n1", "3").pod("a2", "n2", "3");
   cluster.snapshot.objects.put(
@@ -220,7 +220,7 @@ TEST(PlanRemovals, TheControlPlaneNeitherGoesNorTakesPods) {
   EXPECT_THAT(nodesThatGo(planRemovals(cluster.snapshot, nullptr)), IsEmpty());
 }
 
-TEST(PlanRemovals, SaysWhatMarksWouldSave) {
+TEST(PlanRemovals, ReportsTheSavingIfBlockingPodsWereAnnotatedAsMovable) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").pod("job", "n1", "1", "Job").pod("bare", "n2", "1", "");
   const RemovalPlan plan = planRemovals(cluster.snapshot, nullptr, kNoHeadroom);
@@ -228,7 +228,7 @@ TEST(PlanRemovals, SaysWhatMarksWouldSave) {
   EXPECT_EQ(plan.saving.freed_if_annotated.value_or(Capacity()).nodes, 1U);
 }
 
-TEST(PlanRemovals, OfNodesOfOneSizeTheDearOnesGo) {
+TEST(PlanRemovals, RemovesTheMoreExpensiveOfEquallySizedNodes) {
   SmallCluster cluster;
   for (const std::string type : {"spot", "dear"}) {
     for (const std::string& node : {type + "1", type + "2"}) {
@@ -246,7 +246,7 @@ TEST(PlanRemovals, OfNodesOfOneSizeTheDearOnesGo) {
               ElementsAre("dear1", "dear2"));
 }
 
-// Nodes of four sizes, of which kube-scheduler's spreading has filled each to a half.
+// Returns nodes of four sizes that are each half full, as after kube-scheduler has spread the pods.
 SmallCluster spreadStart(unsigned seed) {
   std::mt19937 chance(seed);
   SmallCluster cluster;
@@ -273,7 +273,7 @@ SmallCluster spreadStart(unsigned seed) {
   return cluster;
 }
 
-TEST(PlanRemovals, ReachesThePromiseOfTheComparisonAndMovesNoPodTwice) {
+TEST(PlanRemovals, SavesNearlyAsMuchAsReschedulingAllPodsAndMovesNoPodTwice) {
   for (const unsigned seed : {1U, 2U, 3U}) {
     SCOPED_TRACE(seed);
     const SmallCluster cluster = spreadStart(seed);
@@ -311,7 +311,7 @@ TEST(PlanRemovals, LeavesTheSpareCapacityOfTheProfileFree) {
     EXPECT_LE(plan.saving.after[i].fullest, std::max(0.8, plan.saving.before[i].fullest));
 }
 
-TEST(PlanRemovals, FillsNoNodeBeyondTheLimit) {
+TEST(PlanRemovals, FillsNoNodeBeyondMaxFullness) {
   const RemovalPlan plan = planRemovals(spreadStart(4).snapshot, nullptr, {.max_fullness = 0.8});
   EXPECT_GT(plan.steps.size(), 5U);
   for (std::size_t i = 0; i < plan.saving.after.size(); ++i)

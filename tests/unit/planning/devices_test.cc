@@ -1,4 +1,5 @@
-// ResourceClaims in the input, in manifests, in drains, in comparisons and in plans.
+// Tests how simulations handle ResourceClaims in the input, manifests, drains, comparisons and
+// plans.
 #include "input/manifests/manifest.h"
 #include "input/missing_input.h"
 #include "input/scheduler_snapshot.h"
@@ -77,7 +78,7 @@ TEST_F(SimulatedDevicesTest, AMissingTemplateIsNamed) {
   EXPECT_THAT(found.notes, Contains(HasSubstr("ResourceClaimTemplate t")));
 }
 
-TEST_F(SimulatedDevicesTest, TheErrorOfASelectorIsInTheAnswerAndNotInTheLog) {
+TEST_F(SimulatedDevicesTest, ASelectorErrorIsReportedInTheResultAndNotLogged) {
   node("n1", 1);
   ::testing::internal::CaptureStderr();
   const Fit found = fitJob(1, kFromTemplate, claimTemplate(selecting("device.attributes['a'].b")));
@@ -113,7 +114,7 @@ TEST_F(SimulatedDevicesTest, AManifestWithOldOrIncompleteClaimsIsRefused) {
   EXPECT_FALSE(job(read(), 1, kFromTemplate, old));
 }
 
-TEST_F(SimulatedDevicesTest, TheFieldsOfV1beta1CountInThatVersion) {
+TEST_F(SimulatedDevicesTest, V1beta1FieldsAreAcceptedOnlyInV1beta1Objects) {
   const auto beta = [](std::string text) { return text.insert(text.find("\nkind"), "beta1"); };
   const std::string flat =
       object("ResourceClaimTemplate", "t",
@@ -136,7 +137,7 @@ TEST_F(SimulatedDevicesTest, TheFieldsOfV1beta1CountInThatVersion) {
   EXPECT_FALSE(job(snapshot, 1, kFromTemplate, flat));
 }
 
-TEST_F(SimulatedDevicesTest, AComputeDomainBringsItsTemplate) {
+TEST_F(SimulatedDevicesTest, AComputeDomainProvidesItsResourceClaimTemplate) {
   node("n1", 1).node("n2", 1).add("DeviceClass", "compute-domain-default-channel.nvidia.com",
                                   "spec: {}");
   const Fit found = fitJob(3, kFromTemplate, R"(---
@@ -163,7 +164,7 @@ TEST_F(SimulatedDevicesTest, AdminAccessNeedsTheLabelOfItsNamespace) {
   EXPECT_TRUE(job(snapshot, 1, kFromTemplate, admin + labelled("")));
 }
 
-TEST_F(SimulatedDevicesTest, PricesAndFullnessKnowTheSameAccelerators) {
+TEST_F(SimulatedDevicesTest, PricesAndFullnessRecogniseTheSameAccelerators) {
   const std::string json = input::snapshotJson(node("n1", 2).running("a", "n1", 0).read());
   for (const auto& [driver, gpus] : {std::pair{"hami-core-gpu.project-hami.io", 2},
                                      {"tpu.google.com", 2},
@@ -192,7 +193,7 @@ TEST_F(SimulatedDevicesTest, APreemptedPodFreesItsDevices) {
   EXPECT_THAT(cluster.preempted(), SizeIs(1));
 }
 
-TEST_F(SimulatedDevicesTest, DevicesFollowTheirPodsAndNodes) {
+TEST_F(SimulatedDevicesTest, DeviceAllocationsAreUpdatedWhenPodsAndNodesChange) {
   node("n1", 1).pod("a", "n1", kShared).pod("b", "n1", kShared).waiting("next");
   const snapshot::ClusterObjects objects = allocated("shared", "n1", 0, {"a", "b"}).read().objects;
   const auto& pods = objects.all<kubeapi::Pod>();
@@ -216,7 +217,7 @@ TEST_F(SimulatedDevicesTest, ADrainNeedsFreeDevicesButNoTemplate) {
   EXPECT_EQ(removeNodes(node("n2", 3).read(), {"n1"}, nullptr)->unplaced, 0U);
 }
 
-TEST_F(SimulatedDevicesTest, PoliciesPlaceThePodsAgainButPlansNeverMoveThem) {
+TEST_F(SimulatedDevicesTest, ComparisonsReschedulePodsWithClaimsButPlansNeverMoveThem) {
   node("n1", 1)
       .node("n2", 1)
       .node("n3", 1)
@@ -250,7 +251,7 @@ TEST_F(SimulatedDevicesTest, APodOfADevicePluginMovesOnlyToADevicePlugin) {
   EXPECT_EQ(planRemovals(read(), nullptr).steps.at(0).moves.at(0).to, "n3");
 }
 
-TEST_F(SimulatedDevicesTest, GpusAndTheirSharesFillANode) {
+TEST_F(SimulatedDevicesTest, AllocatedGpusAndGpuSharesCountTowardsFullness) {
   node("n1", 2)
       .running("a", "n1", 0)
       .node("n2", 1, "allowMultipleAllocations: true, capacity: {memory: {value: 4Gi}}");
@@ -275,7 +276,7 @@ TEST_F(SimulatedDevicesTest, UnreadObjectsAreNamedAndKeepRunningPodsInPlace) {
   }
 }
 
-TEST_F(SimulatedDevicesTest, AnApiServerLacksOnlyWhatItRefuses) {
+TEST_F(SimulatedDevicesTest, ClaimsFromAnApiServerCountAsMissingOnlyIfTheListWasRefused) {
   const snapshot::Snapshot snapshot = node("n1", 1).waiting("a").read("ResourceClaim");
   input::ReadReport report;
   EXPECT_THAT(input::missingInput(snapshot.objects, report, input::Origin::kApiServer), SizeIs(0));
@@ -285,7 +286,7 @@ TEST_F(SimulatedDevicesTest, AnApiServerLacksOnlyWhatItRefuses) {
       HasSubstr("refuses to list the resourceclaims of 1 pod"));
 }
 
-TEST_F(SimulatedDevicesTest, ASnapshotHasAllFourKindsWithoutParameters) {
+TEST_F(SimulatedDevicesTest, ASnapshotHasAllDraKindsButNoDriverParameters) {
   node("n1", 4).running("a", "n1", 0);
   add("DeviceTaintRule", "r",
       "spec: {deviceSelector: {device: d1}, taint: {key: k, effect: NoSchedule}}");

@@ -1,4 +1,5 @@
-// Which pods may move and which nodes may go, and what the eviction API answers.
+// Tests which pods may move, which nodes may be removed, and how the simulated Eviction API
+// responds.
 #include "planning/rules/disruption_rules.h"
 
 #include <gmock/gmock.h>
@@ -23,7 +24,7 @@ using testing::PodBuilder;
 
 constexpr base::WallTime kRulesNow(hours(100));
 
-// Beside a ready replica.
+// Returns a ready pod. causeFor() adds a second replica of its workload.
 PodBuilder replicaOnNode() {
   return testing::makePod("p")
       .label("app", "web")
@@ -34,7 +35,7 @@ PodBuilder replicaOnNode() {
       .condition("Ready", "True", "");
 }
 
-// "": it moves.
+// Returns the cause that prevents the pod's move, or an empty string if it may move.
 std::string causeFor(const PodBuilder& builder, const DisruptionOptions& options = {}) {
   SmallCluster cluster;
   cluster.node("n1").pod("sibling", "n1").budget("guarded", 0).budget("dns", 1);
@@ -45,7 +46,7 @@ std::string causeFor(const PodBuilder& builder, const DisruptionOptions& options
   return blocker ? causeText(blocker->cause).name : "";
 }
 
-TEST(DisruptionRules, EachRowKeepsAPodAndOnlySomeYieldToAMark) {
+TEST(DisruptionRules, EachCausePreventsAMoveAndAnnotationsOverrideOnlySome) {
   struct Row {
     const char* cause;
     bool yields;
@@ -98,7 +99,7 @@ TEST(DisruptionRules, TheVolumesThatAServiceMeshInjectsHoldNoData) {
   }
 }
 
-TEST(DisruptionRules, RoutingAndAgeCountWhenTheyAreAskedFor) {
+TEST(DisruptionRules, RoutingAndPodAgeAreCheckedIfTheOptionsAskForIt) {
   EXPECT_EQ(causeFor(replicaOnNode(),
                      {.pod_rule = [](const auto&) { return Reason{Cause::kNotRouted, ""}; }}),
             "NotRouted");
@@ -106,8 +107,8 @@ TEST(DisruptionRules, RoutingAndAgeCountWhenTheyAreAskedFor) {
   EXPECT_EQ(causeFor(replicaOnNode(), {.min_pod_age = hours(1)}), "");
 }
 
-// Through the decoder, which keeps only the annotations that it knows.
-TEST(DisruptionRules, AnnotationsOfOwnersCount) {
+// The pods are decoded from JSON, because the decoder drops annotations that it does not know.
+TEST(DisruptionRules, OptOutAnnotationsOfStowageAndOtherToolsAreRespected) {
   const auto cause = [](const std::string& key, const std::string& value) {
     const auto decoded = kubeapi::Decoder<kubeapi::Pod>().object(
         R"({"metadata": {"name": "p", "annotations": {")" + key + R"(": ")" + value + R"("}},
@@ -132,7 +133,7 @@ TEST(DisruptionRules, AnnotationsOfOwnersCount) {
   EXPECT_EQ(cause(safe + "-local-volumes", "b, a"), "");
 }
 
-TEST(DisruptionRules, SomeNodesStayWhateverRunsOnThem) {
+TEST(DisruptionRules, ControlPlaneAndOptedOutNodesAreNeverRemoved) {
   const snapshot::Snapshot empty;
   const auto cause = [&](const std::string& key, bool annotation = false) -> std::string {
     testing::NodeBuilder node = testing::makeNode("n");
@@ -147,7 +148,7 @@ TEST(DisruptionRules, SomeNodesStayWhateverRunsOnThem) {
   EXPECT_EQ(cause("karpenter.sh/do-not-disrupt", true), "NodeOptOut");
 }
 
-TEST(EvictionApi, JudgesBudgetsAsTheServerDoes) {
+TEST(EvictionApi, EvaluatesDisruptionBudgetsLikeTheApiServer) {
   const auto evicts = [](const PodBuilder& pod, const auto& change, int budgets = 1) {
     snapshot::ClusterObjects objects;
     for (int i = 0; i < budgets; ++i) {

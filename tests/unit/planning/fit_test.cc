@@ -1,4 +1,4 @@
-// Manifests, and whether they fit.
+// Tests for reading manifests and checking whether their pods fit into a cluster.
 #include "planning/questions/fit.h"
 
 #include <gmock/gmock.h>
@@ -46,7 +46,7 @@ spec:
         resources: {limits: {cpu: 1500m}}
 )";
 
-TEST(Fit, CountsWhatElseFits) {
+TEST(Fit, CountsHowManyMoreReplicasFit) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").node("n3", "3");
   const Fit found = fit(cluster.snapshot, workloads(kDeployment), nullptr);
@@ -73,7 +73,7 @@ TEST(Fit, ARolloutTakesTheTemplateOfItsWorkloadRef) {
   EXPECT_THAT(nothing.error().message(), HasSubstr("Rollout r"));
 }
 
-TEST(Fit, NotesWhatThePlacementDoesNotTell) {
+TEST(Fit, AddsNotesOnSharedClaimsOtherSchedulersAndPendingPods) {
   SmallCluster cluster;
   cluster.node("n1", "3").node("n2", "3").pod("waiting", "", "1");
   const std::string claim =
@@ -100,7 +100,7 @@ TEST(Fit, CountsCopiesOfSeveralWorkloads) {
   EXPECT_EQ(found.more, 1U);
 }
 
-// kubernetes#32677: if every node's agent asks for more, does all else still fit?
+// The question of kubernetes#32677: if a DaemonSet requests more, do all other pods still fit?
 TEST(Fit, ADaemonSetReplacesItsPodsOnEveryNodeThatSuitsIt) {
   SmallCluster cluster;
   cluster.node("roomy").node("full").pod("web", "full", "3");
@@ -151,8 +151,8 @@ TEST(Fit, SaysWhatPreemptionWouldDo) {
   EXPECT_EQ(found.preempted.front()->meta.name, "low");
 }
 
-// The cluster provisions their volumes before a scheduler sees the pods.
-TEST(Fit, ClaimsThatDoNotWaitForAPodHaveTheirVolumes) {
+// With Immediate binding, the cluster provisions the volumes before a scheduler sees the pods.
+TEST(Fit, ClaimsWithImmediateBindingCountAsProvisioned) {
   SmallCluster cluster;
   cluster.node("n1");
   const std::string yaml = R"(

@@ -1,4 +1,5 @@
-// Gangs of all four sources in the input, in manifests, in drains and in comparisons.
+// Tests how simulations handle gangs in the input, manifests, drains and comparisons. Each test
+// runs for all four ways to declare a gang.
 #include "simulation/gangs.h"
 
 #include <fmt/format.h>
@@ -21,7 +22,7 @@ using simulation::SmallCluster;
 using ::testing::HasSubstr;
 using ::testing::SizeIs;
 
-// The gang g with a minimum of 3.
+// One way to declare the gang g, which has a minimum of 3 pods.
 struct GangSource {
   std::string name;
   std::string pod_meta;
@@ -36,7 +37,7 @@ class SimulatedGangTest : public ::testing::TestWithParam<GangSource> {
     const std::string& fields = GetParam().pod_group;
     return fields.empty() ? "" : "---\nkind: PodGroup\nmetadata: {name: g}\n" + fields + "\n";
   }
-  // It fills a node.
+  // Returns the spec of a pod that fills a whole node.
   static std::string podSpec() {
     return GetParam().pod_spec + "containers: [{name: c, resources: {requests: {cpu: 4}}}]";
   }
@@ -105,7 +106,7 @@ TEST_P(SimulatedGangTest, APodGroupGetsThePriorityOfItsPods) {
             0U);
 }
 
-TEST_P(SimulatedGangTest, RunningMembersArePlacedAgainWithoutFinishedOnesOrThePodGroup) {
+TEST_P(SimulatedGangTest, RunningMembersAreRescheduledEvenIfPeersOrThePodGroupAreMissing) {
   for (const std::string& text : {running(3) + podGroup(), running(2) + podGroup(), running(1)}) {
     SCOPED_TRACE(text);
     const snapshot::Snapshot snapshot = clusterOf(5, text);
@@ -117,7 +118,7 @@ TEST_P(SimulatedGangTest, RunningMembersArePlacedAgainWithoutFinishedOnesOrThePo
   }
 }
 
-TEST_P(SimulatedGangTest, PlansLeaveMembersAlone) {
+TEST_P(SimulatedGangTest, PlansNeverMoveMembersOfAGang) {
   const snapshot::Snapshot snapshot = clusterOf(5, running(1) + podGroup());
   EXPECT_EQ(DisruptionRules(snapshot, {}).blockers().at(0).cause, Cause::kGang);
 }
@@ -130,7 +131,7 @@ TEST_P(SimulatedGangTest, ASnapshotCarriesThePodGroup) {
   EXPECT_EQ(group == nullptr ? 0 : group->min_count, podGroup().empty() ? 0 : 3);
 }
 
-TEST_P(SimulatedGangTest, PodGroupsAreMissedOnlyIfAPodNamesOne) {
+TEST_P(SimulatedGangTest, PodGroupsAreReportedAsMissingOnlyIfAPodNamesOne) {
   const auto missed = [](const std::string& text) {
     return std::ranges::any_of(
         input::missingInput(clusterOf(1, text).objects, {}, input::Origin::kFiles),

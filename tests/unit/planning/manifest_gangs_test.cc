@@ -1,4 +1,5 @@
-// What simulate -f says about gangs that would hang, and about marks that have no effect.
+// Tests what `simulate -f` reports about gangs that would never start, and about gang annotations
+// that have no effect.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
@@ -15,7 +16,7 @@ using ::testing::Not;
 
 class ManifestGangTest : public ::testing::Test {
  protected:
-  // It fills a node.
+  // Returns the template of a pod that fills a whole node.
   static std::string pod(const std::string& annotations,
                          const std::string& scheduler = "stowage-scheduler") {
     return fmt::format(
@@ -56,7 +57,7 @@ TEST_F(ManifestGangTest, AStatefulSetMustCreateItsPodsTogether) {
   EXPECT_TRUE(parallel.counts_gangs);
 }
 
-TEST_F(ManifestGangTest, AMinimumMustNotSpanTheStepsOfAJobSet) {
+TEST_F(ManifestGangTest, AGangDoesNotFitIfItSpansDependentJobsOfAJobSet) {
   const auto unplaced = [&](const std::string& first, const std::string& second,
                             const std::string& more) {
     return fitOf(
@@ -73,7 +74,7 @@ TEST_F(ManifestGangTest, AMinimumMustNotSpanTheStepsOfAJobSet) {
   EXPECT_EQ(unplaced(pod(""), three_, depends), 0U);
 }
 
-TEST_F(ManifestGangTest, TheTopologyKeyOfARayClusterHolds) {
+TEST_F(ManifestGangTest, TheTopologyKeyOfARayClusterIsEnforced) {
   const std::string spec = fmt::format(
       "headGroupSpec: {{template: {0}}}, workerGroupSpecs: [{{replicas: 2, template: {0}}}]",
       pod(""));
@@ -85,7 +86,7 @@ TEST_F(ManifestGangTest, TheTopologyKeyOfARayClusterHolds) {
   EXPECT_THAT(notes_, Not(Contains(HasSubstr("no effect"))));
 }
 
-TEST_F(ManifestGangTest, MarksWithoutEffectGetANote) {
+TEST_F(ManifestGangTest, AnnotationsWithoutEffectGetANote) {
   const auto notesOf = [&](const std::string& pod_template, const std::string& annotations = "") {
     fitOf(object("batch/v1", "Job", "parallelism: 3, template: " + pod_template, annotations));
     return notes_;

@@ -1,5 +1,5 @@
-// What the plans of both planners keep, and which savings count. tests/plans judges random
-// clusters.
+// Tests the guarantees that plans of `simulate` and of the rebalancer give, and which savings
+// count. tests/plans checks the guarantees on random clusters.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -31,13 +31,14 @@ using ::testing::Not;
 using ::testing::SizeIs;
 using ::testing::UnorderedElementsAre;
 
-// The parameter: the plan is the rebalancer's.
+// The parameter is true for the rebalancer's plans, and false for those of `simulate`.
 class Plans : public ::testing::TestWithParam<bool> {
  protected:
   static constexpr const char* kHost = "kubernetes.io/hostname";
   using Names = std::vector<std::string>;
 
-  // Most tests have so few nodes that the room for a lost one would keep them all.
+  // Most tests have so few nodes that spare capacity for a node failure would prevent every
+  // removal.
   Plans() { options_.relax.headroom = true; }
 
   static NodeBuilder sized(const std::string& name, int cores) {
@@ -51,7 +52,7 @@ class Plans : public ::testing::TestWithParam<bool> {
   void add(const Names& names, int cores) {
     for (const std::string& name : names) add(sized(name, cores));
   }
-  // A pod on each of the nodes.
+  // Adds one pod of the workload `app` to each of the nodes.
   void run(const std::string& app, const Names& nodes, PodBuilder pod,
            const char* kind = "ReplicaSet") {
     pod.owner(kind, app).label("app", app);
@@ -62,7 +63,7 @@ class Plans : public ::testing::TestWithParam<bool> {
     }
   }
 
-  // Returns the nodes that go.
+  // Makes a plan, and returns the nodes that it removes.
   Names plan() {
     rules_.removable = options_.removable;
     options_.rebalancer = GetParam() ? &rules_ : nullptr;
@@ -71,7 +72,7 @@ class Plans : public ::testing::TestWithParam<bool> {
     for (const RemovalPlan::Step& step : plan_.steps) gone.push_back(step.node.str());
     return gone;
   }
-  // After the last plan.
+  // Counts the workload's pods on each node as they would be after the last plan.
   [[nodiscard]] std::map<std::string, int> podsByNode(const std::string& app) const {
     std::map<std::string, int> pods;
     for (const kubeapi::PodPtr& pod : snapshot_.objects.all<kubeapi::Pod>()) {
@@ -87,7 +88,7 @@ class Plans : public ::testing::TestWithParam<bool> {
     }
     return pod.spec.node_name;
   }
-  // "Cause: why" of each node that stays.
+  // Returns "Cause: explanation" for each node that stays.
   [[nodiscard]] Names reasons() const {
     Names all;
     for (const Blocker& kept : plan_.kept)
@@ -109,21 +110,21 @@ class Plans : public ::testing::TestWithParam<bool> {
 INSTANTIATE_TEST_SUITE_P(Both, Plans, ::testing::Bool(),
                          [](const auto& each) { return each.param ? "Rebalancer" : "Simulate"; });
 
-TEST_P(Plans, KeepTheMajorityOfAStatefulSetFromOneNode) {
+TEST_P(Plans, NeverPutTheMajorityOfAStatefulSetOnOneNode) {
   add({"n1", "n2", "n3"}, 16);
   run("db", {"n1", "n2", "n3"}, wanting("1"), "StatefulSet");
   EXPECT_THAT(plan(), IsEmpty());
   EXPECT_THAT(reasons(), Each(HasSubstr("ReplicasTogether: 2 of the 3 pods of StatefulSet")));
 }
 
-TEST_P(Plans, KeepTheMajorityOfTheMarkedPodsOfAnotherOperator) {
+TEST_P(Plans, NeverPutTheMajorityOfAnotherOperatorsMovablePodsOnOneNode) {
   add({"n1", "n2", "n3"}, 16);
   run("kafka", {"n1", "n2", "n3"}, marked(wanting("1")), "StrimziPodSet");
   EXPECT_THAT(plan(), IsEmpty());
 }
 
-// karpenter-provider-aws#8914
-TEST_P(Plans, LeaveNoPodWithoutThePodThatItRequires) {
+// This case comes from karpenter-provider-aws#8914.
+TEST_P(Plans, NeverMoveAPodAwayFromAPodWhoseAffinityRequiresIt) {
   options_.relax = {.zones = true, .headroom = true, .preferences = true};
   for (const char* name : {"a1", "a2"}) add(sized(name, 4).zone("a"));
   add(sized("b1", 4).zone("b"));
@@ -137,7 +138,7 @@ TEST_P(Plans, LeaveNoPodWithoutThePodThatItRequires) {
   EXPECT_THAT(reasons(), Contains(HasSubstr("the affinity of default/app-0 requires it")));
 }
 
-TEST_P(Plans, SayWhatEmptyNodesCostThatStayAsHeadroom) {
+TEST_P(Plans, ReportTheCostOfEmptyNodesThatStayAsHeadroom) {
   options_.relax.headroom = false;
   add({"n1", "n2", "n3", "n4"}, 4);
   run("web", {"n1", "n2"}, wanting("3"));
@@ -145,7 +146,7 @@ TEST_P(Plans, SayWhatEmptyNodesCostThatStayAsHeadroom) {
   EXPECT_THAT(plan_.saving.notes, Contains(HasSubstr("a node failure: 1, with 25 % of the cost")));
 }
 
-TEST_P(Plans, KeepTwoZonesUnlessThatIsRelaxed) {
+TEST_P(Plans, KeepReplicasInTwoZonesUnlessThatIsRelaxed) {
   for (const char* name : {"a1", "a2"}) add(sized(name, 4).zone("a"));
   add(sized("b1", 16).zone("b"));
   run("web", {"a1", "a2", "b1"}, wanting("1"));
@@ -157,7 +158,7 @@ TEST_P(Plans, KeepTwoZonesUnlessThatIsRelaxed) {
   EXPECT_THAT(plan(), ElementsAre("b1"));
 }
 
-TEST_P(Plans, KeepTheMajorityOfAStatefulSetFromOneZone) {
+TEST_P(Plans, NeverPutTheMajorityOfAStatefulSetInOneZone) {
   for (const std::string zone : {"a", "b", "c"}) {
     for (const char* number : {"1", "2"}) add(sized(zone + number, zone == "c" ? 8 : 4).zone(zone));
   }
@@ -169,7 +170,7 @@ TEST_P(Plans, KeepTheMajorityOfAStatefulSetFromOneZone) {
   EXPECT_THAT(zones, SizeIs(3));
 }
 
-TEST_P(Plans, KeepRoomForTheLossOfANodeUnlessThatIsRelaxed) {
+TEST_P(Plans, KeepCapacityForANodeFailureUnlessThatIsRelaxed) {
   const Names nodes = {"n1", "n2", "n3", "n4", "n5", "n6"};
   add(nodes, 4);
   run("web", nodes, wanting("1"));
@@ -180,8 +181,8 @@ TEST_P(Plans, KeepRoomForTheLossOfANodeUnlessThatIsRelaxed) {
   EXPECT_THAT(reasons(), Each(namesRelaxation("headroom", "Headroom")));
 }
 
-// The replica may not join another one, so the loss of its node needs a node without any.
-TEST_P(Plans, CountOnlyRoomThatPassesThePodsFilters) {
+// The replicas have anti-affinity, so a failed one can only be replaced on a node that has none.
+TEST_P(Plans, CountHeadroomOnlyOnNodesThatPassThePodsFilters) {
   add({"n1", "n2", "n3", "n4", "n5"}, 16);
   run("apart", {"n1", "n2", "n3"}, wanting("1").antiAffinity("app=apart", kHost));
   run("web", {"n4", "n5"}, wanting("1"));
@@ -190,7 +191,7 @@ TEST_P(Plans, CountOnlyRoomThatPassesThePodsFilters) {
   EXPECT_THAT(plan(), SizeIs(1));
 }
 
-TEST_P(Plans, KeepPreferencesUnlessThatIsRelaxed) {
+TEST_P(Plans, RespectPreferredAntiAffinityUnlessThatIsRelaxed) {
   const Names nodes = {"n1", "n2", "n3", "n4"};
   add(nodes, 16);
   PodBuilder pod = wanting("1").antiAffinity("app=web", kHost);
@@ -203,8 +204,8 @@ TEST_P(Plans, KeepPreferencesUnlessThatIsRelaxed) {
   EXPECT_THAT(plan(), SizeIs(2));
 }
 
-// karpenter-provider-aws#4907
-TEST_P(Plans, LetSoftSpreadingUseItsMaxSkew) {
+// This case comes from karpenter-provider-aws#4907.
+TEST_P(Plans, LetTheSkewOfAScheduleAnywayConstraintGrowUpToMaxSkew) {
   Names nodes;
   for (int i = 0; i < 12; ++i) nodes.push_back("n" + std::to_string(i));
   add(nodes, 16);
@@ -248,8 +249,8 @@ TEST_P(Plans, KeepAPodWhoseTemplateNamesItsNode) {
   EXPECT_THAT(reasons(), Contains(HasSubstr("FixedNode")));
 }
 
-// kubernetes#96859
-TEST_P(Plans, KeepAPodWithAHostPathPersistentVolumeUnlessItIsMarked) {
+// This case comes from kubernetes#96859.
+TEST_P(Plans, KeepAPodWithAHostPathPersistentVolumeUnlessItIsMovable) {
   add({"n1", "n2"}, 4);
   add(sized("disk", 16));
   auto volume = std::make_shared<kubeapi::PersistentVolume>();
@@ -271,7 +272,7 @@ TEST_P(Plans, KeepAPodWithAHostPathPersistentVolumeUnlessItIsMarked) {
   EXPECT_THAT(plan(), Contains("disk"));
 }
 
-TEST_P(Plans, CrowdNoNodeWithPodsWithoutRequests) {
+TEST_P(Plans, DoNotOverloadANodeWithPodsThatHaveNoRequests) {
   const Names nodes = {"n1", "n2", "n3", "n4"};
   add(nodes, 1);
   for (int i = 0; i < 6; ++i) run("app" + std::to_string(i), nodes, testing::makePod(""));
@@ -279,7 +280,7 @@ TEST_P(Plans, CrowdNoNodeWithPodsWithoutRequests) {
   for (const NodeLoad& load : plan_.saving.after) EXPECT_LE(load.pods, 10U);
 }
 
-// The pod without requests moves first, and then needs the room that `large` would take.
+// The pod without requests moves first, and then needs the capacity that `large` would take.
 TEST_P(Plans, GoOnWithTheNextNodeIfTheBestOneIsCrowded) {
   const PodBuilder stays = wanting("1").annotation("stowage.dev/movable", "false");
   add({"full", "roomy"}, 4);
@@ -292,7 +293,7 @@ TEST_P(Plans, GoOnWithTheNextNodeIfTheBestOneIsCrowded) {
   EXPECT_THAT(plan(), UnorderedElementsAre("n1", "n2"));
 }
 
-TEST_P(Plans, LeaveFreeGpusTheirShareOfTheNode) {
+TEST_P(Plans, LeaveCpuAndMemoryForUnusedGpus) {
   add(sized("gpu", 8).allocatable("nvidia.com/gpu", "4"));
   add({"n1", "n2"}, 4);
   run("train", {"gpu"}, wanting("1").request("nvidia.com/gpu", "1"), "Job");
@@ -302,7 +303,7 @@ TEST_P(Plans, LeaveFreeGpusTheirShareOfTheNode) {
   EXPECT_THAT(reasons(), Contains(HasSubstr("capacity that the free GPUs of gpu need")));
 }
 
-TEST_P(Plans, LeaveTheCapacityBesideAFollowedPod) {
+TEST_P(Plans, MoveNoPodNextToAPodWithTheLeaveCapacityAnnotation) {
   add({"ci", "n1"}, 4);
   run("runner", {"ci"}, marked(wanting("100m")).annotation("stowage.dev/leave-capacity", "true"));
   run("web", {"n1"}, marked(wanting("3")));
@@ -320,7 +321,7 @@ TEST_P(Plans, LeaveRoomForANodeBoundPodToGrow) {
   EXPECT_THAT(plan(), ElementsAre("n1"));
 }
 
-TEST_P(Plans, LeaveRoomForAPodThatOnlyTheSchedulerRemembers) {
+TEST_P(Plans, LeaveCapacityForAStoppedPodThatTheSchedulerRemembers) {
   add({"disk", "n1"}, 4);
   run("cache", {"disk"}, wanting("1").annotation("stowage.dev/movable", "false"));
   run("web", {"n1"}, marked(wanting("1")));
@@ -355,7 +356,7 @@ TEST_P(Plans, NameADaemonSetThatLosesItsLastPod) {
   EXPECT_THAT(plan_.saving.notes, Not(Contains(HasSubstr("default/logs"))));
 }
 
-// karpenter-provider-aws#7979
+// This case comes from karpenter-provider-aws#7979.
 TEST_P(Plans, EmptyOnlyNodesWhoseRemovalSavesMoneyAndFillTheOthers) {
   for (const bool prepaid : {false, true}) {
     SCOPED_TRACE(prepaid);
@@ -372,7 +373,7 @@ TEST_P(Plans, EmptyOnlyNodesWhoseRemovalSavesMoneyAndFillTheOthers) {
   }
 }
 
-TEST_P(Plans, TakeTheRemovableNodesFromTheUser) {
+TEST_P(Plans, RemoveOnlyNodesThatMatchTheRemovableSelector) {
   for (const char* name : {"k1", "k2"}) add(sized(name, 4).label("karpenter.sh/nodepool", "a"));
   for (const char* name : {"f1", "f2"}) add(sized(name, 8).label("pool", "fixed"));
   run("web", {"k1", "k2", "f1", "f2"}, wanting("1"));
@@ -385,7 +386,7 @@ TEST_P(Plans, TakeTheRemovableNodesFromTheUser) {
   EXPECT_THAT(plan_.saving.notes, Contains(HasSubstr("no node has the labels")));
 }
 
-TEST_P(Plans, MoveNoServiceOntoADearNodeThatOnlyAJobKeeps) {
+TEST_P(Plans, MoveNoPodToAnExpensiveNodeThatOnlyRunsAJob) {
   add({"n1", "n2", "n3"}, 4);
   add(sized("dear", 64));
   run("batch", {"dear"}, wanting("8"), "Job");
@@ -394,15 +395,15 @@ TEST_P(Plans, MoveNoServiceOntoADearNodeThatOnlyAJobKeeps) {
   EXPECT_FALSE(podsByNode("web").contains("dear"));
 }
 
-// autoscaler#8187
-TEST_P(Plans, UseAnEmptyNodeIfADearerOneCanThenGo) {
+// This case comes from autoscaler#8187.
+TEST_P(Plans, UseAnEmptyNodeIfThatFreesAMoreExpensiveOne) {
   add({"n1", "n2", "n3"}, 4);
   add(sized("gpu", 32).allocatable("nvidia.com/gpu", "4"));
   run("web", {"gpu"}, marked(wanting("1")));
   EXPECT_THAT(plan(), ::testing::AllOf(Contains("gpu"), SizeIs(3)));
 }
 
-TEST_P(Plans, TakePodsThatAreMarkedAsThoseOfADaemonSetAlong) {
+TEST_P(Plans, TreatPodsWithTheDaemonSetAnnotationAsDaemonSetPods) {
   const Names nodes = {"n1", "n2", "n3", "n4"};
   add(nodes, 8);
   run("web", nodes, wanting("1"));

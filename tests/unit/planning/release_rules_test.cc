@@ -1,5 +1,5 @@
-// Which pods may start first, from the objects as people write them, and what that adds to a
-// saving.
+// Tests which pods qualify for startFirst, using manifests as users write them, and how much
+// startFirst adds to a saving.
 #include "planning/rules/release_rules.h"
 
 #include <fmt/format.h>
@@ -18,10 +18,10 @@ namespace {
 using ::testing::Contains;
 using ::testing::HasSubstr;
 
-// The only pod of Deployment web runs on node a. Node b stays.
+// The only pod of the Deployment web runs on node a. Node b cannot be removed.
 struct SingleReplica {
   std::string pod_spec = {};
-  std::string deployment = "{}";  // its spec; empty: it was not saved
+  std::string deployment = "{}";  // The Deployment's spec. If empty, the input has no Deployment.
   std::string others = {};
   std::string zone_of_b = "z1";
 
@@ -58,7 +58,7 @@ status: {{allocatable: {{cpu: 4, memory: 16Gi, pods: 110}}}}
     return snapshot;
   }
 
-  // "": it may.
+  // Returns the cause that prevents the pod's release, or an empty string if it may be released.
   [[nodiscard]] std::string cause() const {
     const snapshot::Snapshot snapshot = read();
     const auto refusal = DisruptionRules(snapshot, {})
@@ -82,7 +82,7 @@ std::string causeBeside(const char* kind, const std::string& spec, const char* n
       .cause();
 }
 
-TEST(ReleaseRules, TheStrategyMustAllowOnePodMore) {
+TEST(ReleaseRules, TheDeploymentsStrategyMustAllowASurgePod) {
   for (const char* spec : {"{}", "{strategy: {rollingUpdate: {maxSurge: 1}}}",
                            "{strategy: {rollingUpdate: {maxSurge: 10%}}}"})
     EXPECT_EQ(SingleReplica{.deployment = spec}.cause(), "") << spec;
@@ -113,7 +113,7 @@ TEST(ReleaseRules, TwoPodsMustBeAbleToUseTheVolumes) {
   EXPECT_EQ(SingleReplica{"volumes: [{name: t, emptyDir: {}}]"}.cause(), "");
 }
 
-TEST(ReleaseRules, NoSelectorMayLoseOrGainThePod) {
+TEST(ReleaseRules, APodIsNotReleasedIfASelectorDependsOnItsTemplateHash) {
   EXPECT_EQ(causeBeside("Service", "{selector: {app: web}}"), "");
   EXPECT_EQ(causeBeside("Service", "{selector: {pod-template-hash: other}}"), "");
   EXPECT_EQ(causeBeside("Service", "{selector: {pod-template-hash: h}}", "elsewhere"), "");
@@ -132,7 +132,7 @@ TEST(ReleaseRules, NoSelectorMayLoseOrGainThePod) {
             "SelectedByHash");
 }
 
-TEST(ReleaseRules, ABudgetThatForbidsDisruptionsHolds) {
+TEST(ReleaseRules, ABudgetThatForbidsAllDisruptionsPreventsARelease) {
   const auto with_budget = [](const std::string& field) {
     return causeBeside("PodDisruptionBudget",
                        "{selector: {matchLabels: {app: web}}, " + field + "}");
@@ -143,7 +143,7 @@ TEST(ReleaseRules, ABudgetThatForbidsDisruptionsHolds) {
     EXPECT_EQ(with_budget(field), "") << field;
 }
 
-TEST(ReleaseRules, APodThatSelectsItsNodeHasNowhereToGo) {
+TEST(ReleaseRules, APodThatSelectsASingleNodeIsNotReleased) {
   EXPECT_EQ(SingleReplica{"nodeSelector: {kubernetes.io/hostname: a}"}.cause(), "FixedNode");
   EXPECT_EQ(SingleReplica{"nodeSelector: {zone: z1}"}.cause(), "");
   EXPECT_EQ(SingleReplica{"affinity: {nodeAffinity: "
@@ -188,7 +188,7 @@ TEST(ReleaseRules, ACopyOfAReleasedPodIsNotReleased) {
   EXPECT_TRUE(snapshot::restoredReleaseOf(pod));
 }
 
-TEST(StartFirstSaving, WithoutTheOptionTheAnswerSaysWhatItWouldAdd) {
+TEST(StartFirstSaving, ThePossibleSavingIsReportedWhileTheOptionIsOff) {
   const Saving without = SingleReplica().saving(false);
   const Saving with = SingleReplica().saving(true);
   EXPECT_EQ(with.freed.nodes, 1U);
@@ -200,7 +200,7 @@ TEST(StartFirstSaving, WithoutTheOptionTheAnswerSaysWhatItWouldAdd) {
               Contains(HasSubstr("no Deployment was read")));
 }
 
-TEST(StartFirstSaving, TheTargetMustTakeTheNewPodBesideTheOldOne) {
+TEST(StartFirstSaving, TheTargetMustFitTheNewPodWhileTheOldOneStillRuns) {
   SingleReplica apart{
       "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
       "[{topologyKey: zone, labelSelector: {matchLabels: {app: web}}}]}}"};

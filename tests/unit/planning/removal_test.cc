@@ -1,4 +1,4 @@
-// Nodes that are removed with kubectl drain.
+// Tests for simulating the removal of nodes with kubectl drain.
 #include "planning/questions/removal.h"
 
 #include <gmock/gmock.h>
@@ -18,7 +18,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-// "pod>node", or "pod: why".
+// Formats each move as "pod>node", or as "pod: reason" if the pod fits nowhere.
 std::vector<std::string> texts(const std::vector<Move>& moves) {
   std::vector<std::string> all;
   for (const Move& move : moves) {
@@ -49,7 +49,7 @@ TEST(RemoveNodes, ShowsWherePodsGoAndWhatStopsADrain) {
   EXPECT_EQ(both->obstacles.back().why, "no controller creates it again (needs --force)");
 }
 
-TEST(RemoveNodes, FollowsTheFlagsOfKubectlDrainAndNoAnnotation) {
+TEST(RemoveNodes, FollowsTheFlagsOfKubectlDrainAndIgnoresAnnotations) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").pod("bare", "n1", "1", "");
   testing::PodBuilder cache = testing::makePod("cache").owner("Job", "cache").node("n1");
@@ -69,7 +69,7 @@ TEST(RemoveNodes, FollowsTheFlagsOfKubectlDrainAndNoAnnotation) {
   EXPECT_THAT(stops({.force = true, .delete_emptydir_data = true}), IsEmpty());
 }
 
-TEST(RemoveNodes, ABudgetRecoversOnlyThroughPodsThatComeBack) {
+TEST(RemoveNodes, ABudgetRecoversOnlyIfEvictedPodsAreRecreated) {
   for (const std::string owner : {"ReplicaSet", ""}) {
     SmallCluster cluster;
     cluster.node("n1").node("n2").pod("a1", "n1", "1", owner).pod("a2", "n1", "1", owner);
@@ -79,7 +79,7 @@ TEST(RemoveNodes, ABudgetRecoversOnlyThroughPodsThatComeBack) {
   }
 }
 
-TEST(RemoveNodes, PodsThatWaitTakeTheRoomFirst) {
+TEST(RemoveNodes, PendingPodsAreScheduledBeforeEvictedOnes) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").pod("a", "n1", "3").pod("waits", "", "3");
   EXPECT_EQ(removeNodes(cluster.snapshot, {"n1"}, nullptr)->unplaced, 1U);

@@ -1,4 +1,4 @@
-// The rules by which node sizes are recommended.
+// Tests for the recommendation of node sizes.
 #include "planning/sizing/right_size.h"
 
 #include <gmock/gmock.h>
@@ -79,7 +79,7 @@ TEST_F(RightSize, KeepsASpareNodeAndTheSystemReservation) {
   EXPECT_EQ(allocatableDemandOf(*advice().nodes.at(0).node).cpu, 31800);
 }
 
-TEST_F(RightSize, ComparesOnlyLikeWithLike) {
+TEST_F(RightSize, OffersOnlyTypesThatCanReplaceTheCurrentOnes) {
   for (const char* unlike : {"m6g.large,2,8,0.01,arm64", "t3.large,2,8,0.01,x86_64",
                              "m6g.large,2,8,0.01", "m5.large,2,8,0.01,,,spot",
                              "m5.large,2,8,0.01,,,,Windows", "g4.large,2,8,0.01,x86_64,,,,1"}) {
@@ -102,7 +102,7 @@ TEST_F(RightSize, CountsOnlyThePoolsOwnDaemonSets) {
   EXPECT_EQ(advice().shape.instance_type, "m5.xlarge");
 }
 
-TEST_F(RightSize, LowersLimitsThatDependOnTheType) {
+TEST_F(RightSize, LowersPodAndVolumeLimitsForSmallerInstanceTypes) {
   add(testing::makeCsiNode("a").driver("disk", 24));
   offer("m5.xlarge,4,16,0.2");
   EXPECT_EQ(advice().max_pods, 110);
@@ -137,7 +137,7 @@ TEST_F(RightSize, MakesRoomForPendingPodsThatThePoolCouldTake) {
   EXPECT_THAT(all().notes, Contains(HasSubstr("default/elsewhere")));
 }
 
-TEST_F(RightSize, ShrinksMemoryOnlyAsFarAsItIsKnown) {
+TEST_F(RightSize, ReducesMemoryOnlyIfTheRequestsOrUsageOfPodsAreKnown) {
   EXPECT_THAT(pool().warnings, Contains(HasSubstr("usage of 3 pods is unknown")));
   add(testing::makePod("a").owner("ReplicaSet", "a").node("a"));
   EXPECT_EQ(advice().shape.nodes, 3U);
@@ -188,7 +188,7 @@ TEST_F(RightSize, WarnsOfLimitsAndSelectorsThatNewNodesCannotMeet) {
   EXPECT_THAT(pool().warnings, Contains(HasSubstr("update their selectors: ReplicaSet default/a")));
 }
 
-TEST_F(RightSize, NamesWhatAReplacementLoses) {
+TEST_F(RightSize, NamesTheDataAndPodsThatReplacingTheNodesWouldLose) {
   testing::PodBuilder database = pod("db", "a");
   database.edit().spec.local_volumes.push_back({"files", true});
   add(database);
@@ -198,7 +198,7 @@ TEST_F(RightSize, NamesWhatAReplacementLoses) {
   EXPECT_THAT(pool().warnings, Contains(HasSubstr("not recreated: Pod default/bare")));
 }
 
-TEST_F(RightSize, TellsDataFromTemporaryFilesAndViewsOfTheNode) {
+TEST_F(RightSize, DistinguishesLocalDataFromTemporaryFilesAndHostMounts) {
   const auto add_with = [&](testing::PodBuilder built, const kubeapi::LocalVolume& volume) {
     built.edit().spec.local_volumes.push_back(volume);
     add(built);
@@ -218,7 +218,7 @@ TEST_F(RightSize, TellsDataFromTemporaryFilesAndViewsOfTheNode) {
               ElementsAre("DaemonSet default/minio", "ReplicaSet default/db"));
 }
 
-TEST_F(RightSize, GivesListPricesOnlyWhereTheTypeTellsThePrice) {
+TEST_F(RightSize, GivesListPricesOnlyIfTheInstanceTypeDeterminesThePrice) {
   EXPECT_NEAR(all().workers.list_price, 3 * 0.768, 1e-9);
   EXPECT_EQ(all().list_price_regions, "AWS us-east-1");
   for (const auto& [key, value] : {std::pair("kubernetes.azure.com/priority", "spot"),
@@ -238,7 +238,7 @@ TEST_F(RightSize, CountsTheDiscountOfCustomTypes) {
   EXPECT_NEAR(pool().current.list_price, 3 * 0.7 * (16 * 0.033174 + 64 * 0.004446), 0.005);
 }
 
-TEST_F(RightSize, LeavesPoolsAloneAndSaysWhy) {
+TEST_F(RightSize, SaysWhyAPoolGetsNoRecommendation) {
   const auto expect_reason = [&](const char* reason) {
     EXPECT_FALSE(pool().recommended) << reason;
     EXPECT_THAT(pool().reason, HasSubstr(reason));

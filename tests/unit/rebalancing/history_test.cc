@@ -1,4 +1,4 @@
-// The history as the next leader reads it.
+// Tests for storing the rebalancer's history and reading it in the next leader.
 #include "rebalancing/history.h"
 
 #include <gmock/gmock.h>
@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Later versions must read it.
+// Later versions must still be able to read this format.
 constexpr std::string_view kStoredHistory =
     R"({"evictions":{"2030-01-01T00:01:00Z":2},"failed":"2030-01-01T00:10:30Z",)"
     R"("nodes":{"a":{"level":3,"until":"2030-01-01T00:40:30Z","why":"late"}},)"
@@ -25,14 +25,14 @@ constexpr std::string_view kStoredHistory =
     R"("since":"2030-01-01T00:00:30Z","uid":"o","until":"2030-01-01T00:11:00Z",)"
     R"("workload":"StatefulSet shop/db"}],"workloads":{}})";
 
-TEST(History, IsReadAndWrittenWhole) {
+TEST(History, KeepsEveryFieldWhenReadAndWrittenAgain) {
   const History history = historyFromJson(kStoredHistory).value();
   EXPECT_EQ(history.open.at(0).workload.parent.uid, "d");
   EXPECT_EQ(history.evictionsOfLastHour(), 2U);
   EXPECT_EQ(historyJson(history), kStoredHistory);
 }
 
-TEST(History, CountsNothingTwiceAndTrustsNoClockThatIsAhead) {
+TEST(History, MergingIgnoresDuplicatesAndLimitsFutureTimestamps) {
   const base::WallTime now = *base::parseTime("2029-01-01T00:00:00Z");
   History history;
   for (int i = 0; i < 2; ++i) history.merge(historyFromJson(kStoredHistory).value(), now);
@@ -59,7 +59,7 @@ TEST(History, StaysSmallInALargeCluster) {
   EXPECT_EQ(read.evictionsOfLastHour(), 5000U);
 }
 
-TEST(History, SaysThatATextIsDamaged) {
+TEST(History, ReportsDamagedJson) {
   for (const char* text : {"{", "[]", "{}", R"({"open":[1]})", R"({"open":[],"nodes":{"a":7}})"})
     EXPECT_THAT(historyFromJson(text).error().message(), ::testing::HasSubstr("damaged")) << text;
 }

@@ -13,7 +13,8 @@ class HotNodesTest : public ::testing::Test {
  protected:
   HotNodesTest() { objects.put(testing::makeNode("n").cpu("10").memory("10Gi").build()); }
 
-  // "H" for each sample after which the node is hot, else "-"; "?": the rule is off.
+  // Feeds one usage sample per minute. Returns a character for each: "H" if the node is hot, "-" if
+  // it is not, and "?" if the detection is off.
   std::string see(const std::vector<std::string>& usages, int seconds_apart = 60) {
     std::string states;
     for (const std::string& usage : usages) {

@@ -23,8 +23,8 @@ using rebalancing::Plan;
 constexpr const char* kZone = "topology.kubernetes.io/zone";
 constexpr const char* kHost = "kubernetes.io/hostname";
 
-// Nodes of three sizes with scattered pods. Large pods and pods that select a zone make the spare
-// capacity for a node failure scarce.
+// A cluster with nodes of three sizes and randomly placed pods. Some pods are large or select a
+// zone, so that there is little spare capacity for a node failure.
 class ScatteredCluster {
  public:
   explicit ScatteredCluster(std::uint64_t seed) : rng_(seed) {

@@ -1,4 +1,5 @@
-// The minimum sizes in Cluster Autoscaler's status, from its text to the rebalancer's moves.
+// Tests that the minimum sizes of node groups are read from Cluster Autoscaler's status, and that
+// the rebalancer respects them.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
@@ -142,7 +143,7 @@ class PoolMinimumTest : public ::testing::Test {
       "rebalancing: {interval: 1m, relax: [Headroom], mode: Enabled, maxEmptyNodes: 2}"};
 };
 
-TEST_F(PoolMinimumTest, WithoutAStatusTheEmptiestNodesGo) {
+TEST_F(PoolMinimumTest, WithoutAStatusTheEmptiestNodesAreEmptied) {
   EXPECT_EQ(podsOnPeakNodes(), 8U);
   EXPECT_THAT(cluster.plan().notes, Not(Contains(HasSubstr("minimum"))));
 }
@@ -169,18 +170,18 @@ TEST_F(PoolMinimumTest, AFinishedJobKeepsItsNodeUnlessAnAutoscalerRuns) {
   EXPECT_THAT(cluster.plan().kept, Not(is_kept));
 }
 
-TEST_F(PoolMinimumTest, NodesAboveTheMinimumCanGo) {
+TEST_F(PoolMinimumTest, NodesAboveTheMinimumCanBeEmptied) {
   setMinimum("base", 1);
   EXPECT_EQ(podsOnPeakNodes(), 4U);
 }
 
-TEST_F(PoolMinimumTest, EmptyNodesOfTheMinimumDoNotAwaitRemoval) {
+TEST_F(PoolMinimumTest, EmptyNodesWithinTheMinimumDoNotCountTowardsMaxEmptyNodes) {
   for (const char* name : {"base-3", "base-4"}) addNode(name);
   setMinimum("base", 4);
   EXPECT_EQ(podsOnPeakNodes(), 0U);
 }
 
-TEST_F(PoolMinimumTest, TheMinimumOutlastsARestartOfTheAutoscaler) {
+TEST_F(PoolMinimumTest, TheMinimumStillAppliesWhileTheAutoscalerRestarts) {
   setMinimum("base", 2);
   cluster.run(10s);
   cluster.autoscaler_status = configMapOf("autoscalerStatus: Initializing");
@@ -188,7 +189,7 @@ TEST_F(PoolMinimumTest, TheMinimumOutlastsARestartOfTheAutoscaler) {
   EXPECT_THAT(cluster.plan().notes, Contains(HasSubstr("sizes are those of an earlier plan")));
 }
 
-TEST_F(PoolMinimumTest, AStaleStatusStillCounts) {
+TEST_F(PoolMinimumTest, MinimumsFromAStaleStatusStillApply) {
   setMinimum("base", 2, 1h);
   EXPECT_EQ(podsOnPeakNodes(), 0U);
   EXPECT_THAT(cluster.plan().notes, Contains(HasSubstr("may be outdated")));

@@ -1,4 +1,4 @@
-// The rebalancer and the scheduler in single situations.
+// Tests of the rebalancer together with the scheduler, each for one specific situation.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -17,7 +17,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-// Nodes a, b and c of four cores. The last two stay, and c is the fuller one.
+// The nodes a, b and c have four cores each. Only a can be removed, and c is fuller than b.
 class RebalancerTest : public ::testing::Test {
  protected:
   RebalancerTest() {
@@ -34,7 +34,7 @@ class RebalancerTest : public ::testing::Test {
     pod.edit().meta.annotations.set("stowage.dev/movable", "true");
     return pod;
   }
-  // Of three nodes, the room for a lost one would keep all.
+  // Headroom is relaxed, because spare capacity for a node failure would keep all three nodes.
   void configure(const std::string& more, const std::string& mode = "Enabled") {
     cluster.configure("rebalancing: {interval: 1m, relax: [Headroom], mode: " + mode + ", " + more +
                       "}");
@@ -73,9 +73,9 @@ class RebalancerTest : public ::testing::Test {
   ModelCluster cluster{""};
 };
 
-TEST_F(RebalancerTest, APodStrandsResourcesIfThatEmptiesItsNode) {
+TEST_F(RebalancerTest, AMoveMayStrandResourcesIfThatEmptiesTheNode) {
   cluster.add(makePod("cache").owner("Job", "cache").memory("8Gi").edit(), {"c"});
-  // The profile would put it on b, the only node with room for the other pod.
+  // The profile alone would put `first` on b, which is the only node where `second` fits.
   const ModelWorkload& first =
       cluster.add(movable("first").cpu("1500m").memory("8Gi").edit(), {"a"});
   const ModelWorkload& second = cluster.add(movable("second").cpu("2100m").edit(), {"a"});
@@ -84,7 +84,7 @@ TEST_F(RebalancerTest, APodStrandsResourcesIfThatEmptiesItsNode) {
   EXPECT_THAT(nodesOf(second), ElementsAre("b"));
 }
 
-TEST_F(RebalancerTest, TheEmptiestNodesGoIfThatFreesMoreThanThoseWithTheFewestPods) {
+TEST_F(RebalancerTest, PrefersTheEmptiestNodesToThoseWithFewestPodsIfThatFreesMore) {
   const auto add = [&](const std::string& name, const char* cpu, const std::string& on) {
     PodBuilder pod = movable(name);
     pod.edit().spec.node_selector.set("topology.kubernetes.io/zone", "2");
@@ -126,7 +126,7 @@ TEST_F(RebalancerTest, DryRunShowsWhatEnabledDoes) {
   EXPECT_EQ(metric("nodes_total", "result=refilled"), 1);
 }
 
-TEST_F(RebalancerTest, MovesOnlyPodsWhoseReplacementsComeToStowage) {
+TEST_F(RebalancerTest, MovesOnlyPodsWhoseReplacementsAreRoutedToStowage) {
   web(makePod("web").annotation("stowage.dev/routed", "true"));
   EXPECT_EQ(whyStays(), "NotRouted");
   configure("routing: {schedulerName: stowage-scheduler, excludedNamespaces: [default]}");
@@ -139,7 +139,7 @@ TEST_F(RebalancerTest, MovesOnlyPodsWhoseReplacementsComeToStowage) {
   EXPECT_EQ(whyStays(), "NotRouted") << "the label would not help";
 }
 
-TEST_F(RebalancerTest, AllNamespacesRespectsOptOutsAndLeavesSystemPodsOut) {
+TEST_F(RebalancerTest, AllNamespacesRespectsOptOutsAndExcludesSystemPods) {
   web(makePod("web").annotation("stowage.dev/routed", "true"));
   cluster.configure(
       "allNamespaces: true\nrebalancing: {interval: 1m, relax: [Headroom], mode: Enabled, routing: "
@@ -154,7 +154,7 @@ TEST_F(RebalancerTest, AllNamespacesRespectsOptOutsAndLeavesSystemPodsOut) {
   EXPECT_EQ(whyStays(), "NotOptedIn");
 }
 
-TEST_F(RebalancerTest, TakesASingleReplicaDownOnlyWithStowagesOwnAnnotation) {
+TEST_F(RebalancerTest, EvictsASingleReplicaOnlyWithTheMovableAnnotation) {
   cluster.add(makePod("one")
                   .owner("StatefulSet", "one")
                   .annotation("cluster-autoscaler.kubernetes.io/safe-to-evict", "true")
@@ -166,7 +166,7 @@ TEST_F(RebalancerTest, TakesASingleReplicaDownOnlyWithStowagesOwnAnnotation) {
   EXPECT_EQ(whyStays(), "");
 }
 
-TEST_F(RebalancerTest, LeavesPodsOfExtendersAndNodesOutsideOfTheSelector) {
+TEST_F(RebalancerTest, SkipsUnselectedNodesAndPodsThatNeedAnExtender) {
   web();
   configure("nodeSelector: {pool: batch}");
   EXPECT_EQ(whyStays(), "NotSelected");
@@ -217,7 +217,7 @@ TEST_F(RebalancerTest, WaitsForTheCanaryOfAnArgoRollout) {
   EXPECT_EQ(whyStays(), "NotReady");
 }
 
-TEST_F(RebalancerTest, GoesOnIfAScaleDownDeletesTheReplacement) {
+TEST_F(RebalancerTest, ContinuesIfAScaleDownDeletesTheReplacement) {
   ModelWorkload& workload = cluster.add(makePod("web").cpu("100m").edit(), {"a", "a", "b", "c"});
   workload.startup = 1min;
   for (int i = 0; i < 100 && cluster.evictions == 0; ++i) cluster.tick(5s);
@@ -263,7 +263,7 @@ TEST_F(RebalancerTest, APodWithResourceClaimsKeepsItsNode) {
   EXPECT_EQ(whyStays(), "ResourceClaims");
 }
 
-TEST_F(RebalancerTest, NamesEachVolumeThatKeepsAPod) {
+TEST_F(RebalancerTest, NamesEachVolumeThatPreventsAMove) {
   PodBuilder pod = makePod("web").annotation(
       "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes", "tmp");
   pod.edit().spec.local_volumes = {{"cache", false}, {"tmp", false}, {"logs", true}};
@@ -273,7 +273,7 @@ TEST_F(RebalancerTest, NamesEachVolumeThatKeepsAPod) {
             "it would lose the data of emptyDir cache; it would lose the data of hostPath logs");
 }
 
-TEST_F(RebalancerTest, AReplacementWaitsQuietlyForItsPredecessor) {
+TEST_F(RebalancerTest, AReplacementWaitsForTheOldPodWithoutBecomingUnschedulable) {
   ModelWorkload& workload =
       web(makePod("web").antiAffinity("app=web", "topology.kubernetes.io/zone"));
   workload.grace = 1min;
@@ -286,7 +286,7 @@ TEST_F(RebalancerTest, AReplacementWaitsQuietlyForItsPredecessor) {
   EXPECT_EQ(seen.unschedulable_pods, 0U);
 }
 
-TEST_F(RebalancerTest, APodFollowsThePodThatItNeeds) {
+TEST_F(RebalancerTest, APodMovesAlongWithThePodThatItsAffinityRequires) {
   cluster.add(makePod("db").cpu("1").edit(), {"a", "c"}).startup = 20s;
   const ModelWorkload& workload = web(makePod("web").affinity("app=db", "kubernetes.io/hostname"));
   cluster.run(5min);
@@ -294,7 +294,7 @@ TEST_F(RebalancerTest, APodFollowsThePodThatItNeeds) {
   EXPECT_EQ(metric("moves_total", "result=on_target"), 2);
 }
 
-TEST_F(RebalancerTest, NewPodsAvoidTheSourceAndHotNodesWhileOthersHaveRoom) {
+TEST_F(RebalancerTest, NewPodsAvoidHotNodesAndTheNodeBeingEmptiedIfOthersFit) {
   web();
   runUntilReserved();
   cluster.setHotNodes({"c"});
@@ -311,7 +311,7 @@ TEST_F(RebalancerTest, NewPodsAvoidTheSourceAndHotNodesWhileOthersHaveRoom) {
   EXPECT_THAT(lastNote(), HasSubstr("another pod needed the capacity on b"));
 }
 
-TEST_F(RebalancerTest, StartsNoNodeIfNewPodsHaveTakenTheHeadroom) {
+TEST_F(RebalancerTest, EmptiesNoFurtherNodeIfNewPodsHaveTakenTheHeadroom) {
   cluster.configure("rebalancing: {interval: 1m, mode: Enabled}");
   for (const char* name : {"d", "e"}) cluster.setNode(node(name));
   cluster.add(makePod("other").owner("Job", "other").cpu("1").edit(), {"d"});
@@ -343,7 +343,7 @@ TEST_F(RebalancerTest, LogsEveryDroppedStepWithItsReason) {
   }
 }
 
-TEST_F(RebalancerTest, EvictsNoPodIfItsTargetHasComeToTheZoneOfItsReplicas) {
+TEST_F(RebalancerTest, EvictsNoPodIfItsTargetIsNowInTheZoneOfTheOtherReplica) {
   web();
   runUntilReserved();
   cluster.setNode(node("b").zone("2"));
@@ -361,7 +361,7 @@ TEST_F(RebalancerTest, EvictsNothingIfOneDryRunFails) {
   EXPECT_THAT(cluster.nominatedOn("b"), IsEmpty());
 }
 
-TEST_F(RebalancerTest, GoesOnOnceItHasThePermission) {
+TEST_F(RebalancerTest, ResumesOnceItIsPermittedToEvict) {
   web();
   cluster.api_fault = rebalancing::EvictionResult::Outcome::kNoPermission;
   cluster.run(90s);
@@ -378,14 +378,14 @@ TEST_F(RebalancerTest, AWorkloadThatCannotCreatePodsLosesOnlyOne) {
   EXPECT_THAT(cluster.plan().kept.at(0).message, HasSubstr("still lacks a pod"));
 }
 
-TEST_F(RebalancerTest, BacksOffFromAPodThatComesBack) {
+TEST_F(RebalancerTest, BacksOffIfTheReplacementReturnsToTheSameNode) {
   web().pod.spec.node_name = "a";
   cluster.run(48h, 2min);
   EXPECT_LE(cluster.evictions, 5U);
   EXPECT_THAT(lastNote(), HasSubstr("came back to this node"));
 }
 
-TEST_F(RebalancerTest, WithdrawsARequestThatNoOperatorAnswers) {
+TEST_F(RebalancerTest, WithdrawsAMoveRequestIfTheOperatorDoesNotAct) {
   web(makePod("db").owner("StatefulGroup", "db").antiAffinity("app=db", "kubernetes.io/hostname"));
   cluster.operator_runs = false;
   cluster.run(2min);

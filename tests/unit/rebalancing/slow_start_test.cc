@@ -1,4 +1,5 @@
-// A surge pod that starts slowly keeps its turn, with and without the eviction webhook.
+// Only maxStartingPods surge pods may start at a time. These tests check that a slow surge pod gets
+// enough time before another pod takes its place, with and without the eviction webhook.
 #include <gmock/gmock.h>
 
 #include "testing/rebalancing/start_first_fixture.h"
@@ -8,7 +9,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Two nodes with one blocked pod each compete for a single turn.
+// Two cordoned nodes each have a pod that its PodDisruptionBudget blocks. Only one surge pod may
+// start at a time.
 class SlowStart : public StartFirst, public ::testing::WithParamInterface<bool> {
  protected:
   SlowStart() {
@@ -39,17 +41,17 @@ class SlowStart : public StartFirst, public ::testing::WithParamInterface<bool> 
   std::vector<ModelWorkload*> servers;
 };
 
-TEST_P(SlowStart, TheStartupProbeSaysHowLongItMayTake) {
+TEST_P(SlowStart, TheStartupProbeExtendsTheTimeToStart) {
   addStartupProbes(600);
   EXPECT_EQ(drainFor(15min), 0U);
 }
 
-TEST_P(SlowStart, TheProgressDeadlineSaysHowLongItMayTake) {
+TEST_P(SlowStart, TheProgressDeadlineExtendsTheTimeToStart) {
   for (ModelWorkload* each : servers) each->progress_deadline_seconds = 600;
   EXPECT_EQ(drainFor(15min), 0U);
 }
 
-TEST_P(SlowStart, TheOldPodSaysHowLongItMayTake) {
+TEST_P(SlowStart, TheOldPodsStartupTimeExtendsTheTimeToStart) {
   for (const ModelWorkload* each : servers) {
     ModelPod& old = *each->members[0];
     cluster.edit(old, [&](kubeapi::Pod& pod) { pod.status.start_time = old.ready_since - 6min; });
@@ -57,14 +59,14 @@ TEST_P(SlowStart, TheOldPodSaysHowLongItMayTake) {
   EXPECT_EQ(drainFor(15min), 0U);
 }
 
-TEST_P(SlowStart, ASignOfAnotherDrainDoesNotEndTheTurn) {
+TEST_P(SlowStart, AnEvictionOnAnotherNodeDoesNotInterruptAStartingPod) {
   addStartupProbes(600);
   drainFor(5min);
   cluster.add(makePod("neighbour").owner("Job", "neighbour").cpu("1").edit(), {"old1"});
   EXPECT_EQ(drainFor(10min), 0U);
 }
 
-TEST_P(SlowStart, APodThatCrashesGivesWay) {
+TEST_P(SlowStart, ACrashingSurgePodLetsTheNextPodStart) {
   addStartupProbes(1200);
   servers[0]->never_ready = true;
   drainFor(1min);

@@ -1,4 +1,5 @@
-// The new pod starts first: in moves of the rebalancer, and in drains by others.
+// Tests that startFirst starts the new pod before the old one is evicted, both in the rebalancer's
+// moves and in drains by other tools.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -15,7 +16,7 @@ using ::testing::HasSubstr;
 
 // ---- the rebalancer ----
 
-TEST_F(StartFirst, ASingleReplicaMovesOnlyWithTheSwitch) {
+TEST_F(StartFirst, ASingleReplicaMovesOnlyIfStartFirstIsEnabled) {
   deploy("web");
   deploy("api").min_available.reset();
   configure("Enabled", "enabled: false");
@@ -55,7 +56,7 @@ TEST_F(StartFirst, TheOldPodStaysForMinReadySeconds) {
   EXPECT_EQ(cluster.evictions, 1U);
 }
 
-TEST_F(StartFirst, TheTargetTakesTheNewPodBesideTheOldOne) {
+TEST_F(StartFirst, TheTargetMustFitTheNewPodWhileTheOldOneStillRuns) {
   ModelWorkload& web =
       deploy(makePod("web").antiAffinity("app=web", "topology.kubernetes.io/zone"));
   configure("Enabled");
@@ -64,7 +65,7 @@ TEST_F(StartFirst, TheTargetTakesTheNewPodBesideTheOldOne) {
   EXPECT_EQ(web.members[0]->node(), "c");
 }
 
-TEST_F(StartFirst, APodThatFitsOnlyAfterItsEvictionMovesAsBefore) {
+TEST_F(StartFirst, APodThatFitsOnlyAfterItsEvictionIsEvictedFirst) {
   deploy(makePod("web").antiAffinity("app=web", "topology.kubernetes.io/zone"), {"a", "c"})
       .min_available = 1;
   configure("Enabled");
@@ -73,7 +74,7 @@ TEST_F(StartFirst, APodThatFitsOnlyAfterItsEvictionMovesAsBefore) {
   EXPECT_EQ(metric("start_first_releases_total", "purpose=rebalancing"), 0);
 }
 
-TEST_F(StartFirst, ANewLeaderUndoesTheMoveAndThePlanEnds) {
+TEST_F(StartFirst, ANewLeaderUndoesTheMoveAndStillEmptiesTheNode) {
   deploy("web");
   configure("Enabled");
   runUntilRelease();
@@ -97,7 +98,7 @@ TEST_F(StartFirst, ALateEvictionDoesNotHitAPodThatWasGivenBack) {
   EXPECT_EQ(cluster.podsOn("a").size(), 1U);
 }
 
-TEST_F(StartFirst, ThePlanSaysWhyAnOnlyPodCannotStartFirst) {
+TEST_F(StartFirst, ThePlanSaysWhyASingleReplicaCannotStartFirst) {
   ModelWorkload& web = deploy("web");
   web.min_available.reset();
   web.allows_surge = false;
@@ -109,7 +110,7 @@ TEST_F(StartFirst, ThePlanSaysWhyAnOnlyPodCannotStartFirst) {
   EXPECT_THAT(kept->message, HasSubstr("NoSurge"));
 }
 
-// ---- drains by others ----
+// ---- drains by other tools ----
 
 TEST_F(StartFirst, ACordonNeverEvictsAPod) {
   const Symbol name = deploy("web").members[0]->object->meta.name;
@@ -126,7 +127,7 @@ TEST_F(StartFirst, ACordonNeverEvictsAPod) {
   EXPECT_EQ(after.owners, before.owners);
 }
 
-TEST_F(StartFirst, ADrainEndsAlsoWithAllPodsOfADeployment) {
+TEST_F(StartFirst, ADrainFinishesIfAllReplicasAreOnTheNode) {
   deploy("web", {"a", "a", "a"});
   cordon(true, "karpenter.sh/disrupted");
   run(5min, true);
@@ -134,7 +135,7 @@ TEST_F(StartFirst, ADrainEndsAlsoWithAllPodsOfADeployment) {
   EXPECT_EQ(released(), 0);
 }
 
-TEST_F(StartFirst, APodThatItsBudgetLetsGoIsNotReleased) {
+TEST_F(StartFirst, APodIsNotReleasedIfItsBudgetAllowsTheEviction) {
   deploy("free").min_available.reset();
   deploy("two", {"a", "b"}).min_available = 1;
   cordon();
@@ -143,7 +144,7 @@ TEST_F(StartFirst, APodThatItsBudgetLetsGoIsNotReleased) {
   EXPECT_TRUE(cluster.plan().blocking.empty());
 }
 
-TEST_F(StartFirst, AnUncordonEndsThePauseAfterATurn) {
+TEST_F(StartFirst, AnUncordonEndsThePauseBetweenTwoReleases) {
   deploy("web");
   cordon();
   run(6min);
@@ -157,7 +158,7 @@ TEST_F(StartFirst, AnUncordonEndsThePauseAfterATurn) {
   EXPECT_EQ(released(), 1);
 }
 
-TEST_F(StartFirst, PodsThatCannotStartDoNotKeepOthersFromTheirTurn) {
+TEST_F(StartFirst, PodsThatCannotStartDoNotBlockTheReleaseOfOthers) {
   deploy("a-stuck").over_quota = true;
   deploy("b-stuck").over_quota = true;
   const ModelWorkload& web = deploy("web");
@@ -171,7 +172,7 @@ TEST_F(StartFirst, PodsThatCannotStartDoNotKeepOthersFromTheirTurn) {
   EXPECT_NE(web.members[0]->node(), "a");
 }
 
-TEST_F(StartFirst, AStrictBudgetHoldsWithoutTheMark) {
+TEST_F(StartFirst, AStrictBudgetPreventsAReleaseUnlessThePodIsMovable) {
   ModelWorkload& web = deploy("web");
   web.min_available.reset();
   web.max_unavailable = 0;
@@ -185,7 +186,7 @@ TEST_F(StartFirst, AStrictBudgetHoldsWithoutTheMark) {
   EXPECT_TRUE(cluster.podsOn("a").empty());
 }
 
-TEST_F(StartFirst, APodIsGivenBackIfAServiceWouldLoseIt) {
+TEST_F(StartFirst, APodIsGivenBackIfAServiceSelectsItsTemplateHash) {
   ModelWorkload& web = deploy("web");
   cordon();
   run(1min);
@@ -195,7 +196,7 @@ TEST_F(StartFirst, APodIsGivenBackIfAServiceWouldLoseIt) {
   EXPECT_EQ(blockingCause(), "SelectedByHash");
 }
 
-TEST_F(StartFirst, ARolloutThatNeedsThePlaceOfTheReleasedPodEnds) {
+TEST_F(StartFirst, APodIsGivenBackIfARolloutNeedsItsQuota) {
   ModelWorkload& web = deploy("web");
   web.over_quota = true;
   cordon();
@@ -232,7 +233,7 @@ TEST_F(StartFirst, ANewPodThatToleratesTheCordonGoesElsewhere) {
   EXPECT_EQ(cluster.podsOn("a").size(), 2U);
 }
 
-TEST_F(StartFirst, APodThatWaitsForAnUnhealthyOneIsListed) {
+TEST_F(StartFirst, APodThatIsBlockedByAnUnreadyReplicaIsReported) {
   ModelWorkload& web = deploy("web", {"a", "b"});
   web.min_available = 1;
   cluster.setReady(*web.members[1], false);
@@ -253,7 +254,7 @@ TEST_F(StartFirst, APodThatCannotBeGivenBackIsOverdue) {
   EXPECT_EQ(released(), 0);
 }
 
-TEST_F(StartFirst, APodDoesNotOutliveAScaleDownOrTheSwitch) {
+TEST_F(StartFirst, AReleaseEndsOnAScaleToZeroOrIfStartFirstIsDisabled) {
   ModelWorkload& web = deploy("web");
   deploy("api");
   cordon();

@@ -1,5 +1,5 @@
-// Random stories, judged by promises.h and invariants.h of testing/rebalancing. STOWAGE_STORIES
-// says how many, and STOWAGE_FIRST_STORY the first seed.
+// These tests run random scenarios ("stories"), and check them with promises.h and invariants.h in
+// testing/rebalancing. STOWAGE_STORIES sets their number, and STOWAGE_FIRST_STORY the first seed.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
@@ -54,18 +54,18 @@ void playMany(Play play, const std::vector<std::string>& situations,
 
 TEST(RebalancerStories, KeepThePromises) { playMany(playStory, storySituations(), 1); }
 
-// In half of them, others drain the nodes.
+// In half of these scenarios, other tools drain the nodes.
 TEST(StartFirstStories, KeepThePromises) {
   playMany(playStartFirstStory, startFirstSituations(), 4);
 }
 
-// Seeds beyond those of the default run that have found a fault.
-TEST(RebalancerStories, KeepThePromisesWhereTheyWereBroken) {
+// These seeds have found bugs, and lie outside the range of the default run.
+TEST(RebalancerStories, KeepTheGuaranteesWithSeedsThatOnceFailed) {
   for (const std::uint64_t seed : {5473U, 12653U, 13326U, 14461U, 14767U, 15930U, 16782U, 18861U})
     EXPECT_EQ(playStory(seed).violations, std::vector<std::string>()) << seed;
 }
 
-TEST(StartFirstStories, KeepThePromisesWhereTheyWereBroken) {
+TEST(StartFirstStories, KeepTheGuaranteesWithSeedsThatOnceFailed) {
   for (const std::uint64_t seed : {1679U, 3781U, 5578U})
     EXPECT_EQ(playStartFirstStory(seed).violations, std::vector<std::string>()) << seed;
 }
@@ -84,13 +84,14 @@ void dieAtEachCall(Play play) {
   EXPECT_GT(deaths, 20U);
 }
 
-TEST(RebalancerStories, KeepThePromisesIfTheLeaderDiesAtAnyCall) { dieAtEachCall(playStory); }
+TEST(RebalancerStories, KeepTheGuaranteesIfTheLeaderDiesAtAnyCall) { dieAtEachCall(playStory); }
 
-TEST(StartFirstStories, KeepThePromisesIfTheLeaderDiesAtAnyCall) {
+TEST(StartFirstStories, KeepTheGuaranteesIfTheLeaderDiesAtAnyCall) {
   dieAtEachCall(playStartFirstStory);
 }
 
-// Faults that random stories have found. The nodes b and c stay, and c is the fuller one.
+// Regression tests for bugs that random scenarios have found. Only node a can be removed, and c is
+// fuller than b.
 class FoundByStories : public ::testing::Test {
  protected:
   FoundByStories() {
@@ -130,7 +131,7 @@ TEST_F(FoundByStories, APodWaitsForTheEvictedPodOfAFailedMove) {
   EXPECT_EQ(seen.unschedulable_pods, 0U);
 }
 
-TEST_F(FoundByStories, AScaleDownThatDeletesTheReplacementOfAMemberIsNoFailure) {
+TEST_F(FoundByStories, AMoveDoesNotFailIfAScaleDownDeletesTheReplacement) {
   ModelWorkload& db =
       cluster.add(makePod("db").owner("StatefulSet", "db").cpu("1").edit(), {"c", "a"});
   db.min_ready = 1h;
@@ -143,7 +144,7 @@ TEST_F(FoundByStories, AScaleDownThatDeletesTheReplacementOfAMemberIsNoFailure) 
   EXPECT_EQ(metric("open_moves"), 0);
 }
 
-TEST_F(FoundByStories, TheNewMemberOfAScaleUpDoesNotEndAMove) {
+TEST_F(FoundByStories, APodFromAScaleUpDoesNotCountAsTheReplacement) {
   ModelWorkload& db =
       cluster.add(makePod("db").owner("StatefulSet", "db").cpu("500m").edit(), {"c", "a"});
   db.grace = 1min;
@@ -164,7 +165,7 @@ TEST_F(FoundByStories, AMoveThatFailsAfterTheModeHasChangedIsStored) {
   EXPECT_NE(cluster.stored_history.json.find("was not ready"), std::string::npos);
 }
 
-TEST_F(FoundByStories, APodStaysIfItsTemplateOutgrowsItsReservation) {
+TEST_F(FoundByStories, APodStaysIfItsTemplateGrowsBeyondTheReservedCapacity) {
   ModelWorkload& workload = web();
   for (int i = 0; i < 100 && cluster.nominatedOn("b").empty(); ++i) cluster.tick(5s);
   ASSERT_EQ(cluster.evictions, 0U);
@@ -183,7 +184,7 @@ TEST_F(FoundByStories, APodOfAnUnknownControllerStaysMissingForWeeks) {
   EXPECT_EQ(cluster.evictions, 1U);
 }
 
-TEST_F(FoundByStories, ADrainDoesNotTimeOutBehindTheMovesOfAnotherOne) {
+TEST_F(FoundByStories, ANodeDoesNotTimeOutWhileItWaitsForMovesFromAnotherNode) {
   cluster.configure(
       "rebalancing: {mode: Enabled, interval: 1m, relax: [Headroom], maxUnavailable: 1, "
       "maxConcurrentNodes: 2}");

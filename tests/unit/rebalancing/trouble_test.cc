@@ -1,4 +1,4 @@
-// The guarantees of docs/reference/move-guarantees.md, each in one kind of trouble.
+// Each test checks a guarantee of docs/reference/move-guarantees.md under one kind of fault.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -16,7 +16,8 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Not;
 
-// The nodes `keep` and `spare` stay. Each other node has one pod of three Deployments.
+// The nodes `keep` and `spare` cannot be removed. addServices() adds nodes that each run one pod of
+// three Deployments.
 class TroubleTest : public ::testing::Test {
  protected:
   TroubleTest() {
@@ -77,7 +78,7 @@ class TroubleTest : public ::testing::Test {
   ModelCluster cluster{""};
 };
 
-TEST_F(TroubleTest, ARegistryOutageCostsFivePodsWhoeverLeads) {
+TEST_F(TroubleTest, ARegistryOutageCostsAtMostFivePodsAcrossLeaderChanges) {
   addServices(6);
   cluster.registry_down = true;
   for (int leader = 0; leader < 10; ++leader) {
@@ -95,7 +96,7 @@ TEST_F(TroubleTest, ARegistryOutageCostsFivePodsWhoeverLeads) {
   EXPECT_EQ(metric("missing_pods") + metric("paused", "reason=max_unavailable"), 0);
 }
 
-TEST_F(TroubleTest, AfterAFailureOnePodMovesUntilAMoveSucceeds) {
+TEST_F(TroubleTest, AfterAFailureOnePodMovesAtATimeUntilAMoveSucceeds) {
   addServices(3);
   cluster.registry_down = true;
   runUntilEvictions(4);
@@ -106,7 +107,7 @@ TEST_F(TroubleTest, AfterAFailureOnePodMovesUntilAMoveSucceeds) {
   EXPECT_EQ(cluster.evictions, 6U);
 }
 
-TEST_F(TroubleTest, AMoveThatEndsUnderAnotherLeaderDoesNotRestoreThePace) {
+TEST_F(TroubleTest, PodsStillMoveOneAtATimeAfterAFormerLeadersMoveCompletes) {
   addServices(3);
   cluster.registry_down = true;
   runUntilEvictions(4);
@@ -116,7 +117,7 @@ TEST_F(TroubleTest, AMoveThatEndsUnderAnotherLeaderDoesNotRestoreThePace) {
   EXPECT_EQ(cluster.evictions, 5U);
 }
 
-TEST_F(TroubleTest, AStopEndsWhenThePodsAreNoLongerWanted) {
+TEST_F(TroubleTest, PodsStopCountingAsMissingAfterAScaleDownOrDeletion) {
   configure("maxUnavailable: 2");
   addServices(2);
   cluster.registry_down = true;
@@ -146,7 +147,7 @@ TEST_F(TroubleTest, PausesWhileManyNodesAreNotReady) {
   EXPECT_EQ(cluster.evictions, 3U);
 }
 
-TEST_F(TroubleTest, NodesThatAnAutoscalerHasSwitchedOffStopNothing) {
+TEST_F(TroubleTest, NodesThatAnAutoscalerHasShutDownDoNotPauseMoves) {
   addServices(1);
   for (const char* name : {"w", "x", "y", "z"}) {
     auto off = std::make_shared<kubeapi::Node>(*node(name).build());
@@ -157,7 +158,7 @@ TEST_F(TroubleTest, NodesThatAnAutoscalerHasSwitchedOffStopNothing) {
   runUntilEvictions(3);
 }
 
-TEST_F(TroubleTest, AReplacementThatCrashesLaterOpensItsMoveAgainForAnyLeader) {
+TEST_F(TroubleTest, AReplacementThatCrashesLaterCountsAsMissingUnderANewLeader) {
   configure("maxUnavailable: 3");
   addServices(4);
   for (ModelWorkload& each : cluster.workloads) each.crashes_after = 45s;
@@ -182,7 +183,7 @@ TEST_F(TroubleTest, AJobThatFailsDuringItsMoveIsAFailedMove) {
   EXPECT_EQ(metric("open_moves"), 0);
 }
 
-TEST_F(TroubleTest, APodThatAnOperatorRemovesAfterItsWebhookHasDeniedTheEvictionCounts) {
+TEST_F(TroubleTest, APodCountsAsMissingIfItsOwnerRemovesItAfterADeniedEviction) {
   configure("maxUnavailable: 2");
   addServices(2);
   for (ModelWorkload& each : cluster.workloads) each.defers_evictions = true;
@@ -197,7 +198,7 @@ TEST_F(TroubleTest, APodThatAnOperatorRemovesAfterItsWebhookHasDeniedTheEviction
   EXPECT_EQ(metric("moves_total", "result=failed"), 1) << "the other pod has stayed";
 }
 
-TEST_F(TroubleTest, TheHourlyBudgetOutlivesTheLeader) {
+TEST_F(TroubleTest, MaxMovesPerHourAppliesAcrossLeaderChanges) {
   configure("maxMovesPerHour: 3");
   addServices(2);
   cluster.run(5min);
@@ -224,7 +225,7 @@ TEST_F(TroubleTest, WithoutPermissionsOnePodMovesAtATime) {
   EXPECT_EQ(nodesInUse(), 2U);
 }
 
-TEST_F(TroubleTest, APassingRefusalLeavesNoMoveUnrecorded) {
+TEST_F(TroubleTest, MovesAreRecordedAgainOnceTheHistoryIsWritable) {
   add("Deployment", "web", {"a", "a", "keep"});
   runUntilEvictions(1);
   cluster.may_store_history = false;
@@ -237,7 +238,7 @@ TEST_F(TroubleTest, APassingRefusalLeavesNoMoveUnrecorded) {
   EXPECT_EQ(open[0].since, cluster.clock.wallNow());
 }
 
-TEST_F(TroubleTest, WithoutAHistoryTheLossIsBoundedToo) {
+TEST_F(TroubleTest, MaxUnavailableAppliesEvenWithoutAStoredHistory) {
   addServices(6);
   cluster.may_store_history = false;
   cluster.registry_down = true;
@@ -256,7 +257,7 @@ TEST_F(TroubleTest, ADamagedHistoryIsWrittenAgain) {
   EXPECT_EQ(rebalancing::historyFromJson(cluster.stored_history.json)->open.size(), 1U);
 }
 
-TEST_F(TroubleTest, TakesNoPodFromADeploymentThatLacksOne) {
+TEST_F(TroubleTest, EvictsNoPodFromADeploymentThatAlreadyLacksOne) {
   ModelWorkload& web = add("Deployment", "web", {"a", "b", "c", "keep"});
   web.over_quota = true;
   ++web.replicas;
@@ -264,7 +265,7 @@ TEST_F(TroubleTest, TakesNoPodFromADeploymentThatLacksOne) {
   EXPECT_EQ(cluster.evictions, 0U);
 }
 
-TEST_F(TroubleTest, AWatchThatIsBehindEvictsNothing) {
+TEST_F(TroubleTest, EvictsNothingWhileTheWatchIsStale) {
   ModelWorkload& web = add("Deployment", "web", {"a", "keep"});
   cluster.tick(5s);
   cluster.watches_frozen = true;
@@ -274,7 +275,7 @@ TEST_F(TroubleTest, AWatchThatIsBehindEvictsNothing) {
   EXPECT_THAT(state(), HasSubstr("the watch has not shown the last change of Deployment web"));
 }
 
-TEST_F(TroubleTest, TheNextMemberWaitsForMinReadySeconds) {
+TEST_F(TroubleTest, TheNextStatefulSetPodWaitsForMinReadySeconds) {
   add("StatefulSet", "db", {"a", "a", "keep"}).min_ready = 5min;
   runUntilEvictions(1);
   cluster.run(290s);
@@ -283,7 +284,7 @@ TEST_F(TroubleTest, TheNextMemberWaitsForMinReadySeconds) {
   EXPECT_EQ(metric("moves_total", "result=on_target"), 2);
 }
 
-TEST_F(TroubleTest, AScaleDownDuringAMoveIsNoFailure) {
+TEST_F(TroubleTest, AScaleDownDuringAMoveDoesNotCountAsAFailure) {
   ModelWorkload& db = add("StatefulSet", "db", {"b", "keep", "a"});
   cluster.add(makePod("pin").owner("Job", "pin").edit(), {"b"});
   db.grace = 20s;
@@ -294,7 +295,7 @@ TEST_F(TroubleTest, AScaleDownDuringAMoveIsNoFailure) {
   EXPECT_EQ(metric("moves_total", "result=failed") + metric("open_moves"), 0);
 }
 
-TEST_F(TroubleTest, APodThatWasResizedNeedsRoomForItsTemplate) {
+TEST_F(TroubleTest, AResizedPodNeedsCapacityForTheRequestsOfItsTemplate) {
   cluster.setNode(node("a", "64"));
   cluster.add(makePod("full").owner("Job", "full").cpu("60").edit(), {"spare"});
   ModelWorkload& web = cluster.add(makePod("web").cpu("6").edit(), {"a", "keep"});
@@ -305,7 +306,7 @@ TEST_F(TroubleTest, APodThatWasResizedNeedsRoomForItsTemplate) {
   EXPECT_EQ(cluster.evictions, 0U);
 }
 
-TEST_F(TroubleTest, GoesOnAfterAnOutageOfTheApiServer) {
+TEST_F(TroubleTest, ResumesAfterAnOutageOfTheApiServer) {
   configure("maxConcurrentNodes: 2");
   for (const char* name : {"a", "b", "c"})
     add("Deployment", name, {name, name, "keep", "spare"}).startup = *name == 'a' ? 50s : 0s;
@@ -335,7 +336,7 @@ TEST_F(TroubleTest, ABusySchedulingThreadOnlyDelaysADrain) {
   EXPECT_THAT(cluster.objects().memory.avoided_by_all.emptying, IsEmpty());
 }
 
-TEST_F(TroubleTest, AnExceptionIsShownAndCountedAndForgetsNoPod) {
+TEST_F(TroubleTest, AnExceptionIsReportedAndMissingPodsStillCount) {
   addServices(2);
   cluster.registry_down = true;
   runUntilEvictions(3);

@@ -1,4 +1,5 @@
-// The rebalancer with the usage of pods, and with the label that allows brief outages.
+// Tests how the rebalancer uses the memory usage of pods, and the namespace label that allows brief
+// outages.
 #include "snapshot/usage.h"
 
 #include <gmock/gmock.h>
@@ -42,7 +43,7 @@ class PlanUsageTest : public ::testing::Test {
   ModelCluster cluster{"rebalancing: {interval: 1m, relax: [Headroom], mode: Enabled}"};
 };
 
-TEST_F(PlanUsageTest, ASingleReplicaMovesOnlyWithTheLabel) {
+TEST_F(PlanUsageTest, ASingleReplicaMovesOnlyIfBriefOutagesAreAllowed) {
   allowOutages("false");
   cluster.run(5min);
   EXPECT_EQ(cluster.evictions, 0U);
@@ -76,7 +77,7 @@ class RunningPlanUsageTest : public PlanUsageTest {
   }
 };
 
-TEST_F(RunningPlanUsageTest, KeepsItsSample) {
+TEST_F(RunningPlanUsageTest, KeepsUsingTheSampleThatThePlanWasMadeWith) {
   setUsageOfEachPod(9);
   cluster.run(5min);
   EXPECT_EQ(cluster.evictions, 2U);

@@ -1,4 +1,4 @@
-// What the rebalancer concludes from the controllers in a saved cluster.
+// Tests how the state of a pod's controller in a saved cluster decides whether the pod may move.
 #include "rebalancing/workloads.h"
 
 #include <fmt/format.h>
@@ -18,7 +18,7 @@ using ::testing::StartsWith;
 
 class WorkloadsTest : public ::testing::Test {
  protected:
-  // Two pods of the controller `name`, which have been ready for a minute.
+  // Adds two pods of the controller `name`, which have been ready for a minute.
   void pods(const std::string& kind, const std::string& name, const std::string& meta = "",
             const std::string& api_version = "apps/v1") {
     for (int i = 0; i < 2; ++i) {
@@ -31,7 +31,7 @@ class WorkloadsTest : public ::testing::Test {
                            kind, name, meta, i, api_version);
     }
   }
-  // Takes the place of an earlier one of that name.
+  // Adds a controller, which replaces any earlier one with that name.
   void controller(const std::string& kind, const std::string& name, const std::string& fields,
                   const std::string& meta = "") {
     const char* api_version = kind == "Job"             ? "batch/v1"
@@ -72,14 +72,15 @@ class WorkloadsTest : public ::testing::Test {
   snapshot::Snapshot snapshot_;
 };
 
-TEST_F(WorkloadsTest, FilesWithoutControllersAreJudgedByThePods) {
+TEST_F(WorkloadsTest, OnlyThePodsAreCheckedIfTheInputHasNoControllers) {
   deploymentPods();
   EXPECT_EQ(whyStays(), "");
-  controller("ReplicaSet", "web-1", "spec: {selector: {}}");  // as in the scheduler's snapshot
+  // In the scheduler's snapshot, a ReplicaSet has only its selector.
+  controller("ReplicaSet", "web-1", "spec: {selector: {}}");
   EXPECT_EQ(whyStays(), "");
 }
 
-TEST_F(WorkloadsTest, ADeploymentMustHaveTheAvailablePodsThatItWants) {
+TEST_F(WorkloadsTest, PodsStayUntilAllReplicasOfTheDeploymentAreAvailable) {
   deploymentPods();
   controller("Deployment", "web", "spec: {replicas: 3}");
   EXPECT_EQ(whyStays(), "NotReady: Deployment default/web wants 3 pods, and has 2");
@@ -115,7 +116,7 @@ TEST_F(WorkloadsTest, ADeploymentKeepsItsPodsDuringARollout) {
   EXPECT_THAT(whyStays(), StartsWith("Rollout"));
 }
 
-TEST_F(WorkloadsTest, ACanaryWithoutPodsHoldsAnArgoRollout) {
+TEST_F(WorkloadsTest, PodsOfAnArgoRolloutStayEvenIfItsCanaryHasNoPodsYet) {
   pods("ReplicaSet", "web-1", "labels: {rollouts-pod-template-hash: '1'}");
   replicaSet("web-1", 2, "Rollout");
   EXPECT_EQ(whyStays(), "");
@@ -123,7 +124,7 @@ TEST_F(WorkloadsTest, ACanaryWithoutPodsHoldsAnArgoRollout) {
   EXPECT_THAT(whyStays(), StartsWith("Rollout"));
 }
 
-TEST_F(WorkloadsTest, AMemberOfAStatefulSetMustComeBackAtItsRevision) {
+TEST_F(WorkloadsTest, AStatefulSetPodStaysIfItWouldRestartWithAnotherRevision) {
   pods("StatefulSet", "db", "labels: {controller-revision-hash: db-2}");
   const auto with = [&](const char* strategy, const char* current, const char* update) {
     controller("StatefulSet", "db",
@@ -138,7 +139,7 @@ TEST_F(WorkloadsTest, AMemberOfAStatefulSetMustComeBackAtItsRevision) {
   EXPECT_THAT(with("RollingUpdate", "db-1", "db-2"), StartsWith("Rollout")) << "a partition";
 }
 
-TEST_F(WorkloadsTest, ABareReplicaSetMustHaveTheImagesOfItsPods) {
+TEST_F(WorkloadsTest, PodsStayIfTheTemplateOfABareReplicaSetHasOtherImages) {
   pods("ReplicaSet", "web");
   const auto with = [&](const std::string& image) {
     controller("ReplicaSet", "web",
@@ -150,12 +151,12 @@ TEST_F(WorkloadsTest, ABareReplicaSetMustHaveTheImagesOfItsPods) {
   EXPECT_THAT(with("app:2"), HasSubstr("has other images"));
 }
 
-TEST_F(WorkloadsTest, AStatefulSetOfAnotherProjectNeedsAMark) {
+TEST_F(WorkloadsTest, AStatefulSetOfAnotherApiGroupCountsAsAnotherController) {
   pods("StatefulSet", "db", "", "apps.kruise.io/v1beta1");
   EXPECT_THAT(whyStays(), StartsWith("OtherController"));
 }
 
-TEST_F(WorkloadsTest, AGroupWantsTheMembersThatAreNotOffline) {
+TEST_F(WorkloadsTest, OfflineMembersOfAStatefulGroupDoNotCountAsMissing) {
   pods("StatefulGroup", "db", "", "stowage.dev/v1alpha1");
   controller("StatefulGroup", "db", "spec: {replicas: 3, shards: 2}");
   EXPECT_THAT(whyStays(), HasSubstr("wants 6 pods"));
@@ -164,7 +165,7 @@ TEST_F(WorkloadsTest, AGroupWantsTheMembersThatAreNotOffline) {
   EXPECT_EQ(whyStays(), "");
 }
 
-TEST_F(WorkloadsTest, AJobKeepsItsLastRetry) {
+TEST_F(WorkloadsTest, AJobsPodStaysIfItsEvictionCouldFailTheJob) {
   jobPods("batch.kubernetes.io/job-index-failure-count: '1'");
   EXPECT_EQ(job(""), "");
   EXPECT_THAT(job("backoffLimit: 0"), StartsWith("JobMayFail"));
@@ -179,7 +180,7 @@ TEST_F(WorkloadsTest, AJobKeepsItsLastRetry) {
   EXPECT_THAT(job("suspend: true"), HasSubstr("creates no more pods"));
 }
 
-TEST_F(WorkloadsTest, TheFirstMatchingRuleOfAJobDecides) {
+TEST_F(WorkloadsTest, TheFirstMatchingPodFailurePolicyRuleDecides) {
   jobPods();
   const auto with = [&](const std::string& rules) {
     return job("backoffLimit: 0, podFailurePolicy: {rules: [" + rules + "]}");
@@ -204,7 +205,7 @@ TEST_F(WorkloadsTest, AControllerThatTheApiServerDidNotListKeepsItsPods) {
   EXPECT_EQ(whyStays(), "UnknownController: its ReplicaSet web-1 is gone or cannot be read");
 }
 
-TEST_F(WorkloadsTest, AReplacementHasTheLargerRequests) {
+TEST_F(WorkloadsTest, AReplacementNeedsTheLargerOfThePodsAndTemplatesRequests) {
   deploymentPods();
   const auto requests_with = [&](const std::string& resources) {
     controller(

@@ -9,7 +9,7 @@
 namespace stowage::replay {
 namespace {
 
-// Nodes of two GPUs, and a shape that asks for one.
+// Returns nodes with two GPUs each, and a pod shape that requests one GPU.
 Workload clusterForGangs(std::size_t nodes) {
   Workload workload;
   workload.resources = {"cpu", "memory", "gpu"};
@@ -19,7 +19,7 @@ Workload clusterForGangs(std::size_t nodes) {
   return workload;
 }
 
-TEST(ReplayOfGangs, AGangThatFitsOnlyInPartLeavesItsRoomToTheNext) {
+TEST(ReplayOfGangs, AGangThatFitsOnlyPartlyLeavesTheCapacityToTheNextGang) {
   Gangs gangs{clusterForGangs(2), {1, 4, 2, 2}};
   gangs.workload.pods.resize(9);
   for (const PolicyEntry& entry : policies()) {

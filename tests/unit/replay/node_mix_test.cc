@@ -44,7 +44,7 @@ TEST(NodeMix, RunsDifferBySeedAndLeaveOutPodsThatFitNoType) {
   EXPECT_TRUE(drawRun(trace, {{10, 3}}, 1.5, 1).events.empty());
 }
 
-TEST(NodeMix, TheBillCountsOnlyTheTimeInItsRange) {
+TEST(NodeMix, TheCostCoversOnlyTheGivenTimeRange) {
   Workload trace = steadyTrace(1, {1, 4});
   trace.pods.emplace_back();
   trace.events.push_back({.time = 200, .pod = 1});

@@ -43,7 +43,7 @@ TEST(Replay, CountsWhatArrivesWhatIsPlacedAndTheNodesInUse) {
   EXPECT_EQ(end.nodes, 2U);
 }
 
-TEST(Replay, PodsGoToNodesOfAKindThatTheyAcceptAndKeepTheLimitOfTheirGroup) {
+TEST(Replay, RespectsAcceptedNodeKindsAndPerNodeLimitsOfGroups) {
   Workload workload = twoNodes();
   arrive(workload, {.amounts = {1000, 0, 0}, .kinds = {1}});
   arrive(workload, {.amounts = {1000, 0, 0}, .kinds = {}, .limited_group = 7, .most_on_node = 1});

@@ -1,4 +1,4 @@
-// The readers of published traces, on small files of the same form.
+// Tests the readers of published cluster traces with small files in the same formats.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -60,9 +60,9 @@ TEST_F(Traces, OpenbFilesThatAreMissingOrHaveNoGpusAreErrors) {
   EXPECT_FALSE(readOpenb(folder_.string(), "cpu")) << "its pods would never fill the GPUs";
 }
 
-TEST_F(Traces, AllocationIsReadWhileTheDemandGrows) {
+TEST_F(Traces, AllocationIsSampledAsTheDemandGrows) {
   writeOpenb();
-  // A hundred pods fill the ten GPUs: one for each per cent.
+  // A hundred pods fill the ten GPUs, so each pod adds one per cent.
   write("openb_pod_list_tenths.csv",
         "name,cpu_milli,memory_mib,num_gpu,gpu_milli\np,100,100,1,100\n");
   const auto trace = readOpenb(folder_.string(), "tenths");
@@ -75,7 +75,7 @@ TEST_F(Traces, AllocationIsReadWhileTheDemandGrows) {
   EXPECT_EQ(compaction(*trace, *findPolicy("FirstFit"), 3), 1.0);
 }
 
-TEST_F(Traces, PodsThatAllNodesAreTooFewForHaveNoCompaction) {
+TEST_F(Traces, CompactionIsUndefinedIfThePodsDoNotFitOnAllNodes) {
   std::string nodes = "sn,cpu_milli,memory_mib,gpu,model\n";
   for (int i = 0; i < 10; ++i) nodes += "a,64000,262144,2,X\n";
   write("openb_node_list_gpu_node.csv", nodes);
@@ -99,7 +99,8 @@ TEST_F(Traces, DlrmInstancesComeAndGoAndKeepTheirLimitPerNode) {
   EXPECT_EQ(workload->pods.size(), 3U) << "one never ran, one has another role";
   const NodeUse use = useNodes(*workload, *findPolicy("Packing/Consolidate"), 1);
   EXPECT_EQ(use.failed, 0U);
-  // One node for 10 s, two for 40 s, one for 50 s; one would do.
+  // One node is used for 10 s, two for 40 s and one for 50 s. The lower bound is one node
+  // throughout.
   EXPECT_DOUBLE_EQ(use.bound_ratio, 1.4);
   EXPECT_FALSE(readDlrm(folder_.string(), "XN"));
 }

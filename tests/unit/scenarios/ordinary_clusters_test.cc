@@ -1,5 +1,5 @@
-// A small form of the benchmark of ordinary clusters, on seeds that took no part in choosing
-// Packing's weights.
+// A short version of the benchmark of ordinary clusters. Its seeds were not used to tune Packing's
+// weights.
 #include <gtest/gtest.h>
 
 #include <cstdint>
@@ -29,7 +29,7 @@ TEST(OrdinaryClusters, TheDefaultProfileCostsLessThanMostAllocatedAndStrandsNoPo
     const Outcome theirs = meanOf(family, "most-allocated");
     EXPECT_EQ(ours.waiting, 0);
     EXPECT_GE(ours.cost, ours.least_cost);
-    // Pods that wait cost nothing.
+    // Pending pods cost nothing, so each cost is taken relative to the lower bound of its own run.
     const double ratio = (ours.cost / ours.least_cost) / (theirs.cost / theirs.least_cost);
     EXPECT_LE(ratio, 1.03);
     ratios += ratio;
@@ -47,7 +47,7 @@ TEST(OrdinaryClusters, PodsThatCanRunAnywhereDoNotMakeAnExpensivePoolGrow) {
   EXPECT_LE(meanOf(family, "consolidate", 10).cost, meanOf(family, "most-allocated", 10).cost);
 }
 
-TEST(OrdinaryClusters, PinnedPodsKeepFewNodes) {
+TEST(OrdinaryClusters, PinnedPodsAreConcentratedOnFewNodes) {
   const Halving together = fillAndHalve({.pinned = 0.11, .seed = 201});
   const Halving mixed = fillAndHalve({.pinned = 0.11, .seed = 201, .marked_late = true});
   EXPECT_LE(together.nodes_left, 110);
@@ -60,7 +60,7 @@ TEST(OrdinaryClusters, PinnedPodsKeepFewNodes) {
 TEST(OrdinaryClusters, PinningAllPodsChangesNoDecision) {
   Scenario scenario = generate(*findFamily("everything"), 201, 0.2);
   for (Scenario::Workload& workload : scenario.workloads)
-    workload.kind = Scenario::Workload::Kind::kDeployment;  // Jobs are never pinned
+    workload.kind = Scenario::Workload::Kind::kDeployment;  // Jobs would never be pinned.
   const auto nodes = [&](double share) {
     snapshot::ClusterObjects last;
     play(withPinnedPods(scenario, share, 1), scheduling::defaultProfile(kOurScheduler), &last);
@@ -71,7 +71,7 @@ TEST(OrdinaryClusters, PinningAllPodsChangesNoDecision) {
   EXPECT_EQ(nodes(1), nodes(0));
 }
 
-TEST(OrdinaryClusters, TheSeedDecidesTheOutcome) {
+TEST(OrdinaryClusters, TheOutcomeDependsOnlyOnTheSeed) {
   const Family& family = *findFamily("everything");
   const scheduling::Profile profile = scheduling::defaultProfile(kOurScheduler);
   const auto cost = [&](std::uint64_t seed) {

@@ -1,5 +1,6 @@
-// Searches for situations in which the default profile is worse than kube-scheduler's defaults.
-// STOWAGE_STORIES sets the number of stories, and STOWAGE_FIRST_STORY the first seed.
+// Searches random scenarios ("stories") for cases in which the default profile does worse than
+// kube-scheduler's defaults. STOWAGE_STORIES sets their number, and STOWAGE_FIRST_STORY the first
+// seed.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -20,7 +21,7 @@ std::uint64_t storySetting(const char* name, std::uint64_t fallback) {
   return text == nullptr ? fallback : std::stoull(text);
 }
 
-TEST(PlacementTwins, PackingDoesNoHarmOutsideTheNamedExceptions) {
+TEST(PlacementTwins, PackingIsNoWorseThanSpreadingExceptInDocumentedCases) {
   const scheduling::Profile profile = scheduling::defaultProfile(kOurScheduler);
   const std::uint64_t first = storySetting("STOWAGE_FIRST_STORY", 1);
   const std::uint64_t stories = storySetting("STOWAGE_STORIES", 100);
@@ -40,7 +41,8 @@ TEST(PlacementTwins, PackingDoesNoHarmOutsideTheNamedExceptions) {
                              harm.exception->reason)];
         continue;
       }
-      // Shortening a story is slow, so only the first fault of each kind gets timelines.
+      // Shortening a scenario is slow, so only the first failure of each kind is printed with
+      // timelines.
       const bool is_first = ++counts[fmt::format("{}, FAULT", harm.kind)] == 1;
       ADD_FAILURE() << "story " << seed << ", app" << harm.workload << ": " << harm.kind << "\n"
                     << (is_first ? explainHarm(story, profile, harm) : "");
@@ -53,7 +55,7 @@ TEST(PlacementTwins, PackingDoesNoHarmOutsideTheNamedExceptions) {
                local ? "with" : "without", sum.first / sum.second);
 }
 
-TEST(PlacementTwins, TheJudgeFindsEveryKindOfFaultInMostAllocated) {
+TEST(PlacementTwins, TheCheckerFindsEveryKindOfHarmWithMostAllocated) {
   const scheduling::Profile careless =
       simulation::profileOf(*simulation::findPolicy("most-allocated"), "");
   const std::set<std::string_view> all = {kPending, kOneNode, kOneZone};

@@ -112,7 +112,8 @@ class StoryWriter {
     create(std::move(workload), replicas);
   }
 
-  // Other workloads roll out meanwhile, and may take the free capacity.
+  // Scales a workload to zero and back. Other workloads roll out in between, and may take the freed
+  // capacity.
   void stopAndStart(std::size_t workload) {
     const int replicas = replicas_[workload];
     scale(workload, 0);

@@ -1,4 +1,5 @@
-// A story is a small random cluster, and the things that its owners do with it. Pure functions.
+// A story is a random test scenario: a small cluster, and a series of changes that its users make.
+// These functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +9,7 @@
 
 namespace stowage::scenarios {
 
-// The seed determines the whole story.
+// The same seed always gives the same story.
 Scenario storyOf(std::uint64_t seed);
 // Returns a text such as "scale app-3 (StatefulSet, 1 cores, 4 GiB, local volume) to 2".
 std::string describe(const Scenario& story, const Scenario::Step& step);

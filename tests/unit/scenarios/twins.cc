@@ -24,7 +24,7 @@ const scheduling::Profile& controlProfile() {
   return profile;
 }
 
-// What the users of one workload see.
+// The state of one workload, as its users see it.
 struct Symptoms {
   Symptoms(Player& player, std::size_t workload) {
     static const Symbol zone(kZone);
@@ -56,7 +56,7 @@ struct Symptoms {
   std::set<Symbol> zones;
 };
 
-// A harm after one step, before the comparison with the controls.
+// A possible harm after one step, which has not yet been compared with the controls.
 struct Suspicion {
   std::size_t step = 0;
   Harm harm;
@@ -93,7 +93,7 @@ std::vector<Suspicion> findSuspicions(const Scenario& story, const scheduling::P
   return found;
 }
 
-// The control is played only as far as there are suspicions.
+// Returns the suspicions that the control avoids. The control runs only up to the last of them.
 std::vector<Suspicion> worseThanControl(const Scenario& story, std::uint64_t tie_seed,
                                         const std::vector<Suspicion>& suspicions) {
   Player control(story, controlProfile(), tie_seed);
@@ -136,7 +136,7 @@ std::string explainHarm(Scenario story, const scheduling::Profile& profile, cons
   for (std::ptrdiff_t i = std::ssize(story.steps); i-- > 0;) {
     Scenario shorter = story;
     shorter.steps.erase(shorter.steps.begin() + i);
-    // Without its first step, a workload does not exist, so its other steps go too.
+    // A workload does not exist without its first step, so its other steps are removed too.
     const auto is_of_same = [&](const Scenario::Step& step) {
       using enum Scenario::Step::Kind;
       return (step.kind == kScale || step.kind == kRollOut || step.kind == kGrow) &&

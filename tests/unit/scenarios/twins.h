@@ -1,5 +1,6 @@
-// Plays a story with a profile, and as a control with kube-scheduler's default scores. A harm is
-// something that users suffer only with the profile. Pure functions.
+// Runs a random scenario with a scheduler profile, and again with kube-scheduler's default scores
+// as a control. A harm is a problem that users have only with the profile. These functions are
+// pure.
 #pragma once
 
 #include <string>
@@ -17,7 +18,7 @@ inline constexpr std::string_view kOneZone = "all replicas are in one zone";
 struct Harm {
   std::string_view kind;
   std::size_t workload = 0;
-  const Exception* exception = nullptr;  // It is null for a fault.
+  const Exception* exception = nullptr;  // It is null if no documented exception covers the harm.
   friend bool operator==(const Harm&, const Harm&) = default;
 };
 
@@ -27,7 +28,8 @@ struct TwinResult {
 };
 
 TwinResult playTwins(const Scenario& story, const scheduling::Profile& profile);
-// Drops the steps and workloads that the harm does not need, and describes both timelines.
+// Removes the steps and workloads that are not needed to reproduce the harm, and describes the runs
+// of the profile and the control.
 std::string explainHarm(Scenario story, const scheduling::Profile& profile, const Harm& harm);
 
 }  // namespace stowage::scenarios

@@ -135,7 +135,7 @@ bool Witness::wouldStarve(const Pod& pod, const Node& node) {
 // request a quarter more, and roll out one after another.
 bool Witness::leavesRoom(const Pod& pod, const Node& node) const {
   std::map<Symbol, Pod> dependents = node.dependents;
-  // A Job may prepare its new volume for a database.
+  // Jobs count here too, because a Job may prepare a new local volume that a database uses later.
   const bool gets_local_volume = !pod.object->spec.volumes.empty() &&
                                  volumeNodeOf(pod) == nullptr &&
                                  allowedNodes(pod, &node).size() == 1;
@@ -164,7 +164,7 @@ bool Witness::leavesRoom(const Pod& pod, const Node& node) const {
   return !isNegative(left);
 }
 
-// The earlier revisions of a Deployment do not count, because they are about to go.
+// Pods of a Deployment's earlier revisions do not count, because they will soon be deleted.
 std::set<const Witness::Node*> Witness::nodesOfSiblings(const Pod& pod) const {
   const bool by_revision = workloadOf(pod).kind == WorkloadKind::kDeployment;
   std::set<const Node*> nodes;
@@ -252,7 +252,7 @@ void Witness::beforeStep(const Scenario::Step& step) {
   for (const auto& [node_name, node] : nodes_) {
     for (const auto& [name, pod] : node.dependents) {
       const WorkloadKind kind = workloadOf(pod).kind;
-      // A stopped workload has 0 replicas, so only claims of their own show how many pods it had.
+      // A stopped workload has 0 replicas, so only per-pod claims show how many pods it had.
       const bool is_uncounted = pod.object->spec.volumes.empty() &&
                                 replicas_.at(pod.workload) > 1 &&
                                 kind != WorkloadKind::kSetPerReplica;

@@ -1,6 +1,6 @@
-// Witness watches the pods of a story, and notes which other nodes each pod could have got. That
-// tells a harm that a better choice would have avoided from one that comes with any packing. It
-// calls no rule of the scheduler. The player must outlive it.
+// Witness observes the pods of a scenario, and records which other nodes each pod could have used.
+// This distinguishes harms that a better choice would have avoided from those that any packing
+// causes. It uses none of the scheduler's logic. The player must outlive it.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +27,7 @@ class Witness {
   // Call this before the player plays the step.
   void beforeStep(const Scenario::Step& step);
 
-  // These return null if nothing excuses the harm.
+  // These return the exception that covers the harm, or null if there is none.
   [[nodiscard]] const Exception* whyPending(const kubeapi::PodPtr& pod) const;
   [[nodiscard]] const Exception* whyOnOneNode(std::size_t workload) const;
   // Returns whether a node in use in another zone had room for the workload's last pod.
@@ -40,7 +40,7 @@ class Witness {
     kubeapi::PodPtr object;
     std::size_t workload = 0;
     Size size;
-    // The pod took room from a pod that needs this node, although it fitted elsewhere.
+    // The pod took capacity from a pod that can run only here, although it fitted elsewhere.
     bool is_in_the_way = false;
   };
   struct Node {
@@ -74,10 +74,11 @@ class Witness {
   std::map<Symbol, std::size_t> workloads_;  // The key is the value of the label `app`.
   std::map<Symbol, const Node*> volumes_;    // The node for which each claim was provisioned.
   std::map<std::size_t, int> replicas_;      // A stopped workload keeps its former number.
-  // The workloads whose last pod joined all of its siblings, although it fitted elsewhere.
+  // The workloads whose last pod went to the node or zone of all other replicas, although it fitted
+  // elsewhere.
   std::set<std::size_t> missed_node_;
   std::set<std::size_t> missed_zone_;
-  // The workloads of whose stopped pods the scheduler could know nothing.
+  // The workloads with stopped pods that the scheduler cannot know about.
   std::set<std::size_t> forgotten_;
 };
 

@@ -46,7 +46,7 @@ class DeviceCluster {
         fmt::format("status: {{allocatable: {{cpu: 8, memory: 8Gi, pods: 99, a.io/gpu: {}}}}}",
                     gpus));
   }
-  // With the devices d0, d1 and so on.
+  // Adds a node with the DRA devices d0, d1 and so on.
   DeviceCluster& node(const std::string& name, int gpus, const std::string& fields = "") {
     std::string devices;
     for (int i = 0; i < gpus; ++i)
@@ -69,7 +69,7 @@ class DeviceCluster {
                     "{}}}\nstatus: {{conditions: [{{type: PodScheduled, status: 'False'}}], {}}}",
                     node, priority, spec, status));
   }
-  // With a claim from a template.
+  // Adds a pending pod, and the claim that was created from its template.
   DeviceCluster& waiting(const std::string& name, const std::string& fields = "") {
     return pod(name, "", kFromTemplate, claimStatus(name))
         .add("ResourceClaim", claimMeta(name), "spec: " + claimSpec(fields));
@@ -115,7 +115,7 @@ status:
     return snapshot;
   }
 
-  // Of the pods that are added next.
+  // These fields apply to the pods that are added next.
   std::string ns = "default";
   std::string owner = "ReplicaSet";
   std::string labels;
@@ -135,7 +135,7 @@ status:
     return fmt::format("{}-g, namespace: {}, {}", pod, ns, ownedBy("Pod", pod));
   }
 
-  std::vector<std::pair<std::string, std::string>> objects_;  // kind and text
+  std::vector<std::pair<std::string, std::string>> objects_;  // The kind and YAML of each object.
 };
 
 }  // namespace stowage::simulation

@@ -1,4 +1,4 @@
-// Packing and prices with DRA devices, through the whole scheduler.
+// Tests Packing and node prices with DRA devices, using the whole scheduler.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -36,7 +36,7 @@ class DevicePacking : public ::testing::TestWithParam<std::string> {
     ASSERT_EQ(cluster_.place(ClaimingPod(pod().requireNodeName(name), deviceClaim({request}))),
               name);
   }
-  // Packing's raw scores.
+  // Returns Packing's raw score of each node for the pod `probe`.
   static std::vector<std::int64_t> scoresOf(ClaimingCluster& cluster, const ClaimingPod& probe) {
     if (probe.claim != nullptr) cluster.add(*probe.claim);
     const auto scores = cluster.scheduler().inspect(probe.pod).scores;
@@ -51,7 +51,7 @@ class DevicePacking : public ::testing::TestWithParam<std::string> {
 };
 INSTANTIATE_TEST_SUITE_P(Modes, DevicePacking, ::testing::Values("consolidate", "pack"));
 
-TEST_P(DevicePacking, PodsWithoutDevicesKeepOffGpuNodes) {
+TEST_P(DevicePacking, PodsWithoutDevicesAvoidGpuNodes) {
   add(nvidiaGpus("gpu"));
   cluster_.add(*node("plain").build());
   EXPECT_EQ(place(devicesOfClass(kNvidiaGpu)), "gpu");
@@ -90,7 +90,7 @@ TEST_P(DevicePacking, WholeDevicesScoreAsThoseOfADevicePlugin) {
   EXPECT_EQ(scoresOf(cluster_, probe), scoresOf(with_plugin, probe));
 }
 
-TEST_P(DevicePacking, AShareFillsTheGapThatSuitsItRatherThanTheFullerNode) {
+TEST_P(DevicePacking, AGpuShareGoesToTheBestFittingGpuRatherThanTheFullerNode) {
   for (const char* name : {"a", "b"}) add(exampleGpus(name, 2, true));
   runOn("a", devicesOfClass(kExampleGpu));
   runOn("a", exampleShare(50));
@@ -123,7 +123,7 @@ TEST_P(DevicePacking, MembersOfAGangSeeTheDevicesOfEarlierOnes) {
   EXPECT_EQ(join(pod()), "b");
 }
 
-TEST_P(DevicePacking, AnEarlierEntryOfFirstAvailableGoesBeforePackingAndSpreading) {
+TEST_P(DevicePacking, TheOrderOfFirstAvailableOutranksPackingAndSpreading) {
   add(exampleGpus("in-use"));
   add(nvidiaGpus("empty", 2));
   runOn("in-use", devicesOfClass(kExampleGpu));
@@ -137,7 +137,7 @@ TEST_P(DevicePacking, AnEarlierEntryOfFirstAvailableGoesBeforePackingAndSpreadin
   }
 }
 
-TEST_P(DevicePacking, AnotherSchedulerScoresAlikeFromTheObjectsAndArrivals) {
+TEST_P(DevicePacking, ANewSchedulerGivesTheSameScoresAfterRestoringItsMemory) {
   for (const char* name : {"a", "b", "c"}) add(exampleGpus(name, 2, true));
   for (const int share : {60, 50, 70, 20, 45}) ASSERT_NE(place(exampleShare(share)), "");
   cluster_.scheduler().replayArrivals();
@@ -156,7 +156,7 @@ TEST_P(DevicePacking, AnotherSchedulerScoresAlikeFromTheObjectsAndArrivals) {
   EXPECT_EQ(scoresOf(next, probe), scoresOf(cluster_, probe));
 }
 
-TEST_P(DevicePacking, ADriverMayLeaveAndReturn) {
+TEST_P(DevicePacking, PodsAreScheduledAgainWhenADriversOnlyNodeReturns) {
   add(exampleGpus("a", 1, true));
   EXPECT_EQ(place(exampleShare(50)), "a");
   cluster_.scheduler().handle(scheduling::NodeChange{node("a").build(), nullptr});
@@ -210,7 +210,7 @@ TEST_F(DeviceAmounts, AGpuCostsTheSameHoweverItIsPartitioned) {
   EXPECT_DOUBLE_EQ(cost(), 70);
 }
 
-TEST_F(DeviceAmounts, FollowClaimsWithoutPodsUpdatesOfTheNodeAndTaintRules) {
+TEST_F(DeviceAmounts, FreeSharesFollowClaimsAndTaintRulesAndSurviveNodeUpdates) {
   for (const auto& slice : nvidiaDynamicMig("n", 2)) add(slice);
   const auto allocation = std::make_shared<kubeapi::Allocation>();
   allocation->devices.emplace_back().id = {kNvidiaGpu, "n", "gpu-0-mig-3g20gb-9-0"};

@@ -13,7 +13,7 @@ namespace stowage::simulation {
 
 class ScratchFolder {
  public:
-  // The text of each file by its path in the folder.
+  // `files` maps each relative path to the file's content.
   explicit ScratchFolder(const std::map<std::string, std::string>& files) {
     for (const auto& [name, text] : files) {
       std::filesystem::create_directories((path_ / name).parent_path());

@@ -1,4 +1,4 @@
-// A cluster of a few nodes and pods for the questions of lib/simulation.
+// Builds a cluster of a few nodes and pods for tests of simulations and plans.
 #pragma once
 
 #include <string>
@@ -14,7 +14,8 @@ struct SmallCluster {
     snapshot.objects.put(testing::makeNode(name).cpu(cpu).memory("64Gi").build());
     return *this;
   }
-  // Of a ReplicaSet, on a node; "" waits.
+  // Adds a pod. An empty `node` makes it pending, and an empty `owner` leaves it without a
+  // controller.
   SmallCluster& pod(const std::string& name, const std::string& node, const std::string& cpu = "1",
                     const std::string& owner = "ReplicaSet") {
     testing::PodBuilder pod = testing::makePod(name).cpu(cpu).label("app", name.substr(0, 1));

@@ -27,7 +27,7 @@ VirtualClusterOptions options() {
   return {.profiles = {scheduling::defaultProfile("stowage-scheduler")}};
 }
 
-// "pod@node", or "pod: why it waits".
+// Formats each result as "pod@node", or as "pod: reason" if the pod stays pending.
 std::vector<std::string> texts(const std::vector<PodResult>& results) {
   std::vector<std::string> all;
   for (const PodResult& result : results) {
@@ -68,7 +68,7 @@ TEST_F(VirtualClusterTest, PlacesWaitingPodsAndSaysWhyOthersWait) {
   EXPECT_EQ(cluster.nodeOf(*makePod("too-large").build()), "");
 }
 
-TEST_F(VirtualClusterTest, ReportsEachPodOnceAndWaitingOnesAgain) {
+TEST_F(VirtualClusterTest, ReportsScheduledPodsOnceAndPendingPodsInEveryRun) {
   node("n1", "1");
   put(makePod("a").cpu("1"));
   put(makePod("b").cpu("1"));
@@ -80,16 +80,16 @@ TEST_F(VirtualClusterTest, ReportsEachPodOnceAndWaitingOnesAgain) {
   EXPECT_THAT(texts(cluster.schedule()), IsEmpty());
 }
 
-TEST_F(VirtualClusterTest, PodsThatNeedEachOtherFindEachOther) {
+TEST_F(VirtualClusterTest, RetriesAPodOnceThePodThatItsAffinityRequiresIsScheduled) {
   node("n1", "4");
-  // The first is tried before there is a pod for it to go to.
+  // The follower has the higher priority, so it is tried before the leader has a node.
   put(makePod("follower").cpu("1").priority(10).affinity("app=leader", "kubernetes.io/hostname"));
   put(makePod("leader").cpu("1").label("app", "leader"));
   VirtualCluster cluster(objects_, options());
   EXPECT_THAT(texts(cluster.schedule()), ElementsAre("leader@n1", "follower@n1"));
 }
 
-TEST_F(VirtualClusterTest, PreemptsUnlessThatIsOff) {
+TEST_F(VirtualClusterTest, PreemptsUnlessPreemptionIsDisabled) {
   node("n1", "1");
   put(makePod("low").cpu("1").node("n1"));
   put(makePod("high").cpu("1").priority(100));
@@ -120,7 +120,7 @@ TEST_F(VirtualClusterTest, BindsAndProvisionsVolumes) {
   ASSERT_EQ(results.size(), 2U);
   EXPECT_EQ(texts(results).front(), "with-disk@n2");
   EXPECT_NE(results.back().node, "") << results.back().message;
-  // The volume is taken now.
+  // The only local volume is now bound, so another claim cannot get it.
   cluster.apply(kubeapi::ObjectChange<kubeapi::PersistentVolumeClaim>{
       nullptr, makeClaim("late").cls("local").build()});
   cluster.apply(
@@ -128,7 +128,7 @@ TEST_F(VirtualClusterTest, BindsAndProvisionsVolumes) {
   EXPECT_THAT(texts(cluster.schedule()), ElementsAre(HasSubstr("persistent volumes to bind")));
 }
 
-TEST_F(VirtualClusterTest, AVolumeThatIsBeingProvisionedGetsReady) {
+TEST_F(VirtualClusterTest, AVolumeThatIsBeingProvisionedBecomesUsable) {
   node("n1", "4");
   node("n2", "4");
   objects_.put(makeClass("made").waits().build());
@@ -137,7 +137,7 @@ TEST_F(VirtualClusterTest, AVolumeThatIsBeingProvisionedGetsReady) {
   EXPECT_THAT(texts(VirtualCluster(objects_, options()).schedule()), ElementsAre("db@n2"));
 }
 
-TEST_F(VirtualClusterTest, InspectsWithoutAnyEffect) {
+TEST_F(VirtualClusterTest, InspectingAPodDoesNotScheduleIt) {
   node("n1", "1");
   node("n2", "4");
   VirtualCluster cluster(objects_, options());
