@@ -1,4 +1,4 @@
-// What `kubectl stowage check` finds, and what it advises.
+// Tests the overall result and the output of `kubectl stowage check`.
 #include "check/check.h"
 
 #include <gmock/gmock.h>
@@ -17,7 +17,7 @@ TEST_F(CheckTest, AHealthyClusterHasNothingWrong) {
               HasSubstr("good   stowage-system/stowage-scheduler: pod-1 leads"));
 }
 
-TEST_F(CheckTest, NoNameTouchesTheTerminal) {
+TEST_F(CheckTest, ControlCharactersInNamesAreEscapedOrReplaced) {
   objects_.put(makeNode("n\x1b[2J\n\u202e\u009b\x7f\xff").notReady().build());
   const auto findings = checkObjects(snapshot_);
   EXPECT_THAT(checkText(findings), HasSubstr("pods: n [2J    \ufffd\n"));

@@ -1,4 +1,4 @@
-// Which workloads `kubectl stowage check` wants Stowage to schedule, and how.
+// Tests what `kubectl stowage check` advises if Stowage and another scheduler compete for nodes.
 #include <gmock/gmock.h>
 
 #include "check/check.h"
@@ -32,7 +32,7 @@ class CheckCollisions : public ::testing::Test {
   snapshot::Snapshot snapshot_;
 };
 
-TEST_F(CheckCollisions, OnlyAPodThatCouldPreemptThereExposesAWorkload) {
+TEST_F(CheckCollisions, AWorkloadIsReportedOnlyIfAPodCouldPreemptOnItsNode) {
   add(makePod("equal"));
   add(makePod("never").priority(1).preemptNever());
   add(makePod("elsewhere").priority(1).nodeSelector("pool", "gpu"));
@@ -41,7 +41,7 @@ TEST_F(CheckCollisions, OnlyAPodThatCouldPreemptThereExposesAWorkload) {
   EXPECT_THAT(commands(), ElementsAre(HasSubstr("kubectl patch statefulset/db -n default")));
 }
 
-TEST_F(CheckCollisions, WithRoutingALabelIsEnough) {
+TEST_F(CheckCollisions, WithRoutingTheAdviceIsToLabelTheNamespace) {
   add(makePod("urgent").priority(1));
   input_.routing = RoutingState{true, {{"policy", "stowage-scheduler", {}}}};
   EXPECT_THAT(commands(), ElementsAre(HasSubstr("namespace default stowage.dev/schedule=true")));
@@ -54,7 +54,7 @@ TEST_F(CheckCollisions, WithRoutingALabelIsEnough) {
   EXPECT_THAT(commands(), ElementsAre(HasSubstr("kubectl patch")));
 }
 
-TEST_F(CheckCollisions, DaemonSetsAndThePodsOfThirdSchedulersAreNotHandedOver) {
+TEST_F(CheckCollisions, DaemonSetsAndPodsOfOtherSchedulersGetOtherAdvice) {
   add(makePod("agent").scheduler("default-scheduler").owner("DaemonSet", "agent").priority(-1));
   add(makePod("batch").scheduler("volcano").owner("StatefulSet", "batch").priority(-1));
   EXPECT_THAT(commands(), ElementsAre(HasSubstr("PriorityClass"), HasSubstr("# Give volcano")));
@@ -111,7 +111,7 @@ TEST_F(CheckCollisions, APodThatWasCreatedWithItsNodeIsNoCollision) {
   EXPECT_EQ(finding().severity, Severity::kWrong);
 }
 
-TEST_F(CheckCollisions, APodThatLosesToALowerPriorityIsNamed) {
+TEST_F(CheckCollisions, ReportsAPodThatYieldsToPodsOfLowerPriority) {
   add(makePod("batch-0").scheduler("default-scheduler").owner("StatefulSet", "batch"));
   auto urgent = makePod("urgent").preemptNever().condition(
       "PodScheduled", "False", "Unschedulable",

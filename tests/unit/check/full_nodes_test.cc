@@ -1,4 +1,4 @@
-// What `kubectl stowage check` says about DaemonSets and image pulls on full nodes.
+// Tests what `kubectl stowage check` reports about DaemonSets and image pulls on full nodes.
 #include <gmock/gmock.h>
 
 #include <string>

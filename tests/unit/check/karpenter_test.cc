@@ -1,4 +1,4 @@
-// What `check` says about NodePools whose nodes Karpenter cannot upgrade.
+// Tests what `check` reports about NodePools whose nodes Karpenter cannot upgrade.
 #include "unit/check/check_harness.h"
 
 namespace stowage::check {

@@ -1,11 +1,12 @@
-// What `check` says about nodes.
+// Tests what `check` reports about nodes.
 #include "unit/check/check_harness.h"
 
 namespace stowage::check {
 
 namespace {
 
-// The containers are resized in opposite directions: 1.36 counts 4 cpu, and 1.37 counts 3.
+// The containers are resized in opposite directions. Kubernetes 1.36 counts 4 CPUs for the pod, and
+// 1.37 counts 3.
 TEST_F(CheckTest, CountsResizedPodsAsTheClustersVersionDoes) {
   objects_.put(makeNode("n1").cpu("3").build());
   testing::PodBuilder resized = makePod("r").cpu("2").container("b").cpu("1").node("n1");
@@ -22,8 +23,8 @@ TEST_F(CheckTest, CountsResizedPodsAsTheClustersVersionDoes) {
   EXPECT_FALSE(anyWrong(run()));
 }
 
-// kubernetes#60469: do two schedulers overfill my nodes?
-TEST_F(CheckTest, TellsWhetherSeveralSchedulersOverfillNodes) {
+// The question of kubernetes#60469: do two schedulers overcommit the nodes?
+TEST_F(CheckTest, ReportsWhetherSeveralSchedulersOvercommitNodes) {
   objects_.put(makeNode("n1").cpu("4").build());
   objects_.put(makePod("a").cpu("3").node("n1").build());
   objects_.put(makePod("b").scheduler("default-scheduler").cpu("1").node("n1").build());
@@ -43,7 +44,7 @@ TEST_F(CheckTest, SystemPodsDoNotMakeANodeShared) {
   EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("several schedulers")));
 }
 
-TEST_F(CheckTest, TellsWhereSeveralSchedulersAllocateDevices) {
+TEST_F(CheckTest, ReportsNodesOnWhichSeveralSchedulersAllocateDevices) {
   const auto claiming = [](testing::PodBuilder pod) {
     pod.edit().spec.has_resource_claims = true;
     return pod.scheduler(pod.edit().meta.name.str()).build();
@@ -67,8 +68,9 @@ TEST_F(CheckTest, GpusOfAClaimDoNotOverfillANodeWhoseDevicePluginHasGone) {
   EXPECT_FALSE(anyWrong(run()));
 }
 
-// amazon-vpc-cni-k8s#18: will nodes run out of addresses before they run out of cpu?
-TEST_F(CheckTest, TellsNodesThatRunOutOfPlacesBeforeCpu) {
+// The question of amazon-vpc-cni-k8s#18: will nodes run out of IP addresses before they run out of
+// CPU?
+TEST_F(CheckTest, ReportsNodesThatReachThePodLimitBeforeRunningOutOfCpu) {
   objects_.put(makeNode("n1").cpu("4").pods("4").build());
   for (const char* name : {"a", "b", "c", "d"})
     objects_.put(makePod(name).cpu("100m").node("n1").build());
@@ -81,7 +83,7 @@ TEST_F(CheckTest, TellsNodesThatRunOutOfPlacesBeforeCpu) {
   EXPECT_THAT(textsOf(run()), ::testing::Not(noted));
 }
 
-TEST_F(CheckTest, ItIsWrongIfNoNodeIsLeftForNewPods) {
+TEST_F(CheckTest, FailsIfNoNodeIsLeftForNewPods) {
   const auto texts = [this] { return textsOf(checkObjects(snapshot_)); };
   using ::testing::ElementsAre;
   objects_.put(makeNode("n1").notReady().build());

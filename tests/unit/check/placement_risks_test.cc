@@ -1,4 +1,5 @@
-// What `kubectl stowage check` says about node-bound pods, and about replicas on one node.
+// Tests what `kubectl stowage check` reports about pods that can run on only one node, and about
+// replicas that share a node.
 #include "unit/check/check_harness.h"
 
 namespace stowage::check {

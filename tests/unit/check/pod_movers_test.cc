@@ -1,11 +1,11 @@
-// What `check` says about other programs that move pods.
+// Tests what `check` reports about other programs that move pods.
 #include "unit/check/check_harness.h"
 
 namespace stowage::check {
 
 namespace {
 
-TEST_F(CheckTest, ASecondMoverMattersOnlyIfTheRebalancerMovesPods) {
+TEST_F(CheckTest, WarnsOfClusterAutoscalerOnlyIfTheRebalancerIsEnabled) {
   input_.movers.cluster_autoscaler = true;
   const auto conflict = HasSubstr("and Cluster Autoscaler both move pods");
   input_.programs[0].rebalancing.emplace().mode = config::RebalancingMode::kDryRun;

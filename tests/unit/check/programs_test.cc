@@ -1,11 +1,11 @@
-// What `check` says about the leaders, versions and permissions of the installed programs.
+// Tests what `check` reports about the leaders, versions and permissions of the installed programs.
 #include "unit/check/check_harness.h"
 
 namespace stowage::check {
 
 namespace {
 
-TEST_F(CheckTest, TellsThatNobodyLeads) {
+TEST_F(CheckTest, ReportsAProgramWithoutALeader) {
   input_.programs = {program("scheduler", std::chrono::minutes(5))};
   const auto findings = run();
   EXPECT_TRUE(anyWrong(findings));
@@ -14,12 +14,12 @@ TEST_F(CheckTest, TellsThatNobodyLeads) {
   EXPECT_THAT(findings.front().next, HasSubstr("kubectl logs"));
 }
 
-TEST_F(CheckTest, TellsWhenAProgramIsScaledToZero) {
+TEST_F(CheckTest, ReportsAProgramThatIsScaledToZero) {
   input_.programs[0].pods = input_.programs[0].ready = 0;
   EXPECT_EQ(run().front().text, "stowage-system/stowage-scheduler is scaled to 0 replicas");
 }
 
-TEST_F(CheckTest, TellsWhichPermissionIsMissingAndWhatItIsFor) {
+TEST_F(CheckTest, ReportsMissingPermissionsAndTheirPurpose) {
   input_.permissions = {{"ns/s",
                          {{"list nodes", "", "", false},
                           {"delete pods", "preemption", "scheduler.rbac.preemption=true", false}}}};
@@ -29,7 +29,7 @@ TEST_F(CheckTest, TellsWhichPermissionIsMissingAndWhatItIsFor) {
               ::testing::Contains("note: ns/s may not delete pods, needed for preemption"));
 }
 
-TEST_F(CheckTest, TellsWhenStatefulGroupsAreNotDefined) {
+TEST_F(CheckTest, ReportsAMissingStatefulGroupCrd) {
   input_.definition = CrdState{};
   EXPECT_EQ(run().front().text,
             "the operator is running, but the StatefulGroup CRD is not installed");
@@ -37,7 +37,7 @@ TEST_F(CheckTest, TellsWhenStatefulGroupsAreNotDefined) {
   EXPECT_FALSE(anyWrong(run()));
 }
 
-TEST_F(CheckTest, TellsVersionsThatDoNotMatch) {
+TEST_F(CheckTest, ReportsVersionsThatDoNotMatch) {
   input_.server_minor = 33;
   EXPECT_EQ(run().front().text, "Kubernetes 1.33 is too old for Stowage");
   input_.server_minor = 40;
@@ -52,7 +52,7 @@ TEST_F(CheckTest, TellsVersionsThatDoNotMatch) {
                    "0.2.0"}));
 }
 
-TEST_F(CheckTest, WhatCouldNotBeReadIsNotWrong) {
+TEST_F(CheckTest, UnreadableObjectsDoNotFailTheCheck) {
   input_.programs[0].lease = nullptr;
   EXPECT_TRUE(anyWrong(run()));
   input_.programs[0].lease_unread = true;
@@ -62,7 +62,7 @@ TEST_F(CheckTest, WhatCouldNotBeReadIsNotWrong) {
   EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("no installation of Stowage")));
 }
 
-TEST_F(CheckTest, ARefusedConfigurationIsWrongUnlessTheVersionsDiffer) {
+TEST_F(CheckTest, AnInvalidConfigurationFailsTheCheckUnlessVersionsDiffer) {
   input_.programs[0].config_error = "podMaxBackoffSeconds: is 1";
   EXPECT_THAT(textsOf(run()).front(), ::testing::MatchesRegex("wrong: .*podMaxBackoffSeconds.*"));
   input_.programs[0].version = "9.0.0";

@@ -1,4 +1,4 @@
-// What `kubectl stowage check` says on GKE, AKS Automatic and EKS Auto Mode.
+// Tests what `kubectl stowage check` reports on GKE, AKS Automatic and EKS Auto Mode.
 #include <gmock/gmock.h>
 
 #include "check/check.h"
@@ -43,7 +43,7 @@ class CheckProvidersTest : public ::testing::Test {
   snapshot::Snapshot snapshot_;
 };
 
-TEST_F(CheckProvidersTest, ThePolicyOfAksIsWrongWhereItDeniesAndStowageIsInstalled) {
+TEST_F(CheckProvidersTest, TheAksPolicyFailsTheCheckOnlyIfItBlocksAnInstallation) {
   input_.aks_policy = PolicyEffect::kDenies;
   EXPECT_THAT(text(), StartsWith("note   AKS Automatic: the policy aks-managed-custom-scheduler"));
   install(config::RebalancingMode::kDisabled);
@@ -54,7 +54,7 @@ TEST_F(CheckProvidersTest, ThePolicyOfAksIsWrongWhereItDeniesAndStowageIsInstall
   EXPECT_THAT(text(), StartsWith("note   AKS Automatic: with managed system node pools"));
 }
 
-TEST_F(CheckProvidersTest, WithoutThePoliciesTheNodesShowAks) {
+TEST_F(CheckProvidersTest, AksIsDetectedFromNodesIfThePoliciesAreUnreadable) {
   input_.aks_policy = PolicyEffect::kUnread;
   snapshot_.objects.put(makeNode("plain").build());
   EXPECT_EQ(text(), "");
@@ -83,7 +83,7 @@ TEST_F(CheckProvidersTest, TheRebalancerMustLeaveTheBuiltInPoolsOfEksAlone) {
   EXPECT_THAT(textOfFiles(), HasSubstr("EKS Auto Mode"));
 }
 
-TEST_F(CheckProvidersTest, TheNameOfGkeAndTheDefaultAreOneScheduler) {
+TEST_F(CheckProvidersTest, GkesSchedulerNameCountsAsTheDefaultScheduler) {
   snapshot_.objects.put(makeNode("n").build());
   snapshot_.objects.put(makePod("a").scheduler("default-scheduler").node("n").build());
   snapshot_.objects.put(makePod("b").scheduler(kNameOnGke).node("n").build());
@@ -92,7 +92,7 @@ TEST_F(CheckProvidersTest, TheNameOfGkeAndTheDefaultAreOneScheduler) {
   EXPECT_THAT(textOfFiles(), HasSubstr("schedulers (default-scheduler, stowage-scheduler)"));
 }
 
-TEST_F(CheckProvidersTest, OnlyGkeAnswersToItsName) {
+TEST_F(CheckProvidersTest, GkesSchedulerNameIsReportedAsUnknownOutsideGke) {
   snapshot_.objects.put(makePod("new").scheduler(kNameOnGke).build());
   EXPECT_THAT(textOfFiles(), HasSubstr("none of that name has ever reported"));
   snapshot_.objects.put(makeNode("n").label("cloud.google.com/gke-nodepool", "p").build());

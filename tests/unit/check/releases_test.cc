@@ -1,4 +1,4 @@
-// What `check` says about pods that were released from their ReplicaSet.
+// Tests what `check` reports about pods that were released from their ReplicaSet.
 #include "base/text.h"
 #include "snapshot/released_pods.h"
 #include "unit/check/check_harness.h"
@@ -6,7 +6,7 @@
 namespace stowage::check {
 namespace {
 
-TEST_F(CheckTest, AReleasedPodIsWrongOnlyIfNoSchedulerCanGiveItBack) {
+TEST_F(CheckTest, AReleasedPodFailsTheCheckOnlyIfNoSchedulerCanGiveItBack) {
   testing::PodBuilder pod = makePod("web").node("n1");
   const std::string now = base::formatTime(kNow);
   const std::string uid = pod.build()->meta.uid.str();

@@ -1,4 +1,4 @@
-// What `kubectl stowage check` says about routing.
+// Tests what `kubectl stowage check` reports about routing new pods to Stowage.
 #include <gmock/gmock.h>
 
 #include "check/check.h"
@@ -73,14 +73,14 @@ TEST_F(CheckRoutingTest, SaysWhyNothingIsRouted) {
   EXPECT_THAT(text(), HasSubstr("does not serve MutatingAdmissionPolicy"));
 }
 
-TEST_F(CheckRoutingTest, MentionsThatItIsOffOnlyWhereStowageRuns) {
+TEST_F(CheckRoutingTest, ReportsThatRoutingIsOffOnlyIfStowageIsInstalled) {
   routing_.policies.clear();
   EXPECT_THAT(text(), HasSubstr("note   routing is off"));
   input_.programs.clear();
   EXPECT_EQ(text(), "");
 }
 
-TEST_F(CheckRoutingTest, TwoReleasesMustNotShareANamespace) {
+TEST_F(CheckRoutingTest, TwoHelmReleasesMustNotRouteTheSameNamespace) {
   label("shop");
   label("lab");
   routing_.policies.push_back({"two.home", "stowage-batch", {"lab"}});
@@ -100,7 +100,7 @@ TEST_F(CheckRoutingTest, FindsRoutedPodsWhoseSchedulerIsGone) {
   EXPECT_THAT(text(), left);
 }
 
-TEST_F(CheckRoutingTest, ConcludesNothingFromWhatWasNotRead) {
+TEST_F(CheckRoutingTest, ReportsNoProblemBasedOnUnreadableObjects) {
   snapshot_.objects.put(makePod("waits").annotation("stowage.dev/routed", "true").build());
   input_.programs.clear();
   input_.programs_unread = true;

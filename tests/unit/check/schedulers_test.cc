@@ -1,11 +1,11 @@
-// What `check` says about schedulers that are absent, silent or share a name.
+// Tests what `check` reports about schedulers that are missing, inactive or share a name.
 #include "unit/check/check_harness.h"
 
 namespace stowage::check {
 
 namespace {
 
-// crane-scheduler#5: pending without a single event.
+// As in crane-scheduler#5, the pod is pending and has no events.
 TEST_F(CheckTest, NamesPodsWhoseSchedulerDoesNotExist) {
   objects_.put(makePod("placed").node("n1").build());
   objects_.put(makePod("web").scheduler("stowage-schedular").build());
@@ -26,7 +26,7 @@ TEST_F(CheckTest, NamesPodsWhoseSchedulerHasStopped) {
             "minutes: default/old");
 }
 
-TEST_F(CheckTest, PodsThatWereTriedHaveAScheduler) {
+TEST_F(CheckTest, AnUnschedulableConditionProvesThatTheSchedulerRuns) {
   objects_.put(makePod("web")
                    .scheduler("volcano")
                    .condition("PodScheduled", "False", "Unschedulable", "no room")
@@ -43,8 +43,8 @@ kubeapi::EventPtr scheduledBy(const std::string& instance, int second) {
   return event;
 }
 
-TEST_F(CheckTest, TellsTwoSchedulersThatAnswerToOneName) {
-  // A new leader takes over.
+TEST_F(CheckTest, ReportsTwoActiveSchedulersWithTheSameName) {
+  // A single switch from a to b is an ordinary change of the leader.
   input_.scheduled = {scheduledBy("b", 3), scheduledBy("a", 1), scheduledBy("a", 2)};
   EXPECT_FALSE(anyWrong(run()));
   input_.scheduled.push_back(scheduledBy("a", 4));

@@ -1,4 +1,4 @@
-// The helm command that `kubectl stowage check` recommends.
+// Tests the helm command that `kubectl stowage check` recommends.
 #include "check/setup_advice.h"
 
 #include <gmock/gmock.h>
@@ -94,7 +94,7 @@ TEST_F(SetupAdvice, OmitsRoutingWhereItCannotWork) {
   EXPECT_EQ(advice(), "");
 }
 
-TEST_F(SetupAdvice, LooksAfterPodsThatRoutingWouldHarm) {
+TEST_F(SetupAdvice, AccountsForDraPodsAndPodsOfOtherSchedulers) {
   add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: "
       "{extendedResourceName: a.io/gpu}}");
   add("{kind: Pod, metadata: {name: p, namespace: shop}, spec: {schedulerName: other, containers: "
@@ -176,7 +176,7 @@ TEST_F(SetupAdvice, KeepsTheExcludedNamespacesOfAnInstallationWithoutRouting) {
               HasSubstr("--set 'scheduler.routing.excludedNamespaces={images,mine,yours}'"));
 }
 
-TEST_F(SetupAdvice, PassesTheNameOfANamespaceAsText) {
+TEST_F(SetupAdvice, PassesNumericNamespaceNamesAsStrings) {
   runImage("'2024'", "registry:2");
   EXPECT_THAT(advice(), HasSubstr("--set-string 'scheduler.routing.excludedNamespaces={2024}'"));
 }
@@ -224,7 +224,7 @@ TEST_F(SetupAdvice, UsesThePublishedChartAndNeverDowngrades) {
   EXPECT_THAT(advice(), Not(HasSubstr("helm upgrade")));
 }
 
-TEST_F(SetupAdvice, ARenderedInstallationGetsACertificateThatLasts) {
+TEST_F(SetupAdvice, RecommendsCertManagerForAnInstallationWithoutAHelmRelease) {
   install().release.clear();
   EXPECT_THAT(advice(), HasSubstr("install cert-manager"));
   runImage("cert-manager", "quay.io/jetstack/cert-manager-controller:v1");
@@ -240,7 +240,7 @@ TEST_F(SetupAdvice, InstallsSingleReplicasIfOnlyOneNodeCanRunThem) {
   EXPECT_THAT(advice(), Not(HasSubstr("replicaCount")));
 }
 
-TEST_F(SetupAdvice, SaysWhatFilesDoNotShow) {
+TEST_F(SetupAdvice, SaysWhatCannotBeCheckedFromFiles) {
   given = inputFromFiles(cluster);
   EXPECT_THAT(advice(), AllOf(HasSubstr("helm upgrade"), HasSubstr("do not show Kubernetes 1.36")));
   cluster.input.control_plane_signs.newest_kubelet_minor = 36;

@@ -1,4 +1,4 @@
-// What `check` says about the eviction webhook.
+// Tests what `check` reports about the eviction webhook.
 #include "input/read_cluster.h"
 #include "unit/check/check_harness.h"
 

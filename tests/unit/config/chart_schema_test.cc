@@ -23,11 +23,11 @@ namespace {
 using Schema = nlohmann::ordered_json;
 using FieldType = FieldDescription::Type;
 
-// Go's syntax, with both spellings of micro.
+// Matches Go durations, including both Unicode characters for micro.
 constexpr const char* kDurationPattern =
     "^[-+]?(0|(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|\u00b5s|\u03bcs|ms|s|m|h))+)$";
 
-// JSON Schema has no flag for this.
+// JSON Schema has no flag for case-insensitive patterns.
 std::string inAnyLetterCase(const std::string& pattern) {
   std::string result;
   for (const char c : pattern) {

@@ -1,5 +1,5 @@
-// Short ways to write and read a configuration in a test. It is read with the plugins of this
-// version, as stowage-scheduler reads it.
+// Helpers for writing and reading configurations in tests. They use the same plugin catalogue as
+// stowage-scheduler.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace stowage::config {
 
-// The two header lines every file needs, then `body` from line 3 on.
+// Prepends apiVersion and kind, so `body` begins on line 3.
 inline std::string withHeader(std::string_view body) {
   return "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n" +
          std::string(body);

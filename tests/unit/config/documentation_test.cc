@@ -1,4 +1,4 @@
-// What docs/reference/configuration.md says is what the code does.
+// Tests that docs/reference/configuration.md matches the code.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -22,7 +22,7 @@ std::string documentation() {
   return text.str();
 }
 
-// The first fenced block of that language.
+// Returns the first fenced code block in that language.
 std::string firstBlock(const std::string& text, const std::string& language) {
   const std::string fence = "```" + language + "\n";
   const std::size_t begin = text.find(fence);

@@ -1,4 +1,4 @@
-// Configuration files as editors on Windows save them.
+// Tests the encodings in which Windows editors save configuration files.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 namespace stowage::config {
 namespace {
 
-TEST(Encodings, AByteOrderMarkNamesUtf8OrUtf16) {
+TEST(Encodings, AByteOrderMarkSelectsUtf8OrUtf16) {
   const std::string text = withHeader("profiles: [{schedulerName: packer}]\n");
   std::string little = "\xff\xfe";
   std::string big = "\xfe\xff";

@@ -1,4 +1,4 @@
-// `extenders` of the configuration: what is read, what is refused, and with which words.
+// Tests how the `extenders` field of the configuration is read and validated.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -76,7 +76,7 @@ TEST(ExtenderConfig, AZeroTimeoutIsTheDefault) {
   EXPECT_EQ(config->extenders[0].http_timeout, std::chrono::seconds(5));
 }
 
-TEST(ExtenderConfig, WhatCannotWorkIsRefusedWithWhatToDo) {
+TEST(ExtenderConfig, InvalidSettingsAreRefusedWithAdvice) {
   struct Row {
     const char* text;
     const char* message;
@@ -128,7 +128,7 @@ TEST(ExtenderConfig, SecretKeysAreNotShown) {
   EXPECT_THAT(again.error().message(), HasSubstr("tlsConfig.certFile: comes without"));
 }
 
-TEST(ExtenderConfig, VerbsMustFitIntoAnAddress) {
+TEST(ExtenderConfig, VerbsMustBeValidInAUrl) {
   const auto config = load("extenders:\n- {urlPrefix: http://a, filterVerb: \"my filter\"}\n");
   ASSERT_FALSE(config.has_value());
   EXPECT_THAT(config.error().message(), HasSubstr("extenders[0].filterVerb: is \"my filter\""));

@@ -1,4 +1,5 @@
-// The feature gates of kube-scheduler: which are known, what they mean here, what is refused.
+// Tests which of kube-scheduler's feature gates Stowage knows, what they change, and which values
+// it refuses.
 #include "config/feature_gates.h"
 
 #include <gmock/gmock.h>
@@ -49,12 +50,12 @@ TEST(FeatureGates, AreSortedAndHaveASpecInSomeVersion) {
   EXPECT_FALSE(gate("AllAlpha").at(kNewestSchedulerMinor + 1));
 }
 
-TEST(FeatureGates, WithoutAnyTheFeaturesAreThoseOfTheVersion) {
+TEST(FeatureGates, DefaultToThoseOfTheKubernetesVersion) {
   for (int minor = kOldestSchedulerMinor; minor <= kNewestSchedulerMinor; ++minor)
     EXPECT_EQ(gates("").features(minor), kubeapi::schedulerFeatures(minor)) << minor;
 }
 
-TEST(FeatureGates, ChangeWhatTheyChangeInKubeScheduler) {
+TEST(FeatureGates, HaveTheSameEffectAsInKubeScheduler) {
   const FeatureGates typed = gates(
       "StorageCapacityScoring=true, VolumeLimitScaling=T,TaintTolerationComparisonOperators=1");
   const auto features = typed.features(36);
@@ -79,7 +80,7 @@ TEST(FeatureGates, TheLastValueOfAGateCounts) {
   EXPECT_FALSE(features.volume_limit_scaling);
 }
 
-TEST(FeatureGates, AllAlphaAndAllBetaYieldToTheGatesThatAreNamed) {
+TEST(FeatureGates, NamedGatesOverrideAllAlphaAndAllBeta) {
   EXPECT_TRUE(gates("AllAlpha=true").features(36).storage_capacity_scoring);
   EXPECT_FALSE(gates("AllAlpha=true").enabled(gate("SchedulerAsyncAPICalls"), 36)) << "beta, off";
   EXPECT_TRUE(gates("AllBeta=true").enabled(gate("SchedulerAsyncAPICalls"), 36));
@@ -90,7 +91,7 @@ TEST(FeatureGates, AllAlphaAndAllBetaYieldToTheGatesThatAreNamed) {
   EXPECT_FALSE(gates("AllAlpha=true").enabled(gate("AllBeta"), 36));
 }
 
-TEST(FeatureGates, AnUnknownOneIsAnErrorThatNamesTheNearest) {
+TEST(FeatureGates, AnUnknownGateIsAnErrorThatSuggestsTheClosestName) {
   EXPECT_EQ(error("StorageCapcityScoring=true"),
             "no kube-scheduler of Kubernetes 1.35 to 1.38 has the feature gate "
             "\"StorageCapcityScoring\"; did you mean StorageCapacityScoring?");
@@ -108,7 +109,8 @@ TEST(FeatureGates, AValueIsTrueOrFalse) {
   EXPECT_EQ(error("AllAlpha="), "AllAlpha=\"\": give true or false");
 }
 
-// 1.36 lets it be turned off, and 1.37 does not: the API server may become either.
+// Kubernetes 1.36 allows turning this gate off, and 1.37 does not. The API server's version can
+// change while the scheduler runs.
 TEST(FeatureGates, AValueThatSomeVersionRefusesIsIgnoredThere) {
   const FeatureGates typed = gates("HostnameOverride=false");
   EXPECT_TRUE(typed.check(36).ok());
@@ -119,7 +121,8 @@ TEST(FeatureGates, AValueThatSomeVersionRefusesIsIgnoredThere) {
   EXPECT_TRUE(typed.enabled(gate("HostnameOverride"), 37));
 }
 
-// The messages are those of kube-scheduler 1.36.3 and 1.37.3, which do not start then.
+// The expected messages come from kube-scheduler 1.36.3 and 1.37.3, which refuse to start with
+// these gates.
 TEST(FeatureGates, AGateNeedsThoseThatItDependsOn) {
   const FeatureGates typed = gates("PodLevelResources=false");
   EXPECT_TRUE(typed.check(35).ok());
@@ -143,7 +146,7 @@ TEST(FeatureGates, AnAlphaGateMayNeedABetaGate) {
   EXPECT_FALSE(typed.enabled(gate("CompositePodGroup"), 37));
 }
 
-TEST(FeatureGates, AGateThatNoVersionTakesWithoutAnotherIsAnError) {
+TEST(FeatureGates, AGateIsAnErrorIfItsDependencyIsOffInEveryVersion) {
   EXPECT_EQ(gates("TopologyAwareWorkloadScheduling=true").check(std::nullopt).message(),
             "TopologyAwareWorkloadScheduling is enabled, but depends on features that are "
             "disabled: [GenericWorkload]");
@@ -152,7 +155,7 @@ TEST(FeatureGates, AGateThatNoVersionTakesWithoutAnotherIsAnError) {
     EXPECT_TRUE(gates(text).check(std::nullopt).ok()) << text;
 }
 
-TEST(FeatureGates, OfWhatIsNotBuiltHaveNoEffect) {
+TEST(FeatureGates, GatesOfUnimplementedFeaturesHaveNoEffect) {
   EXPECT_THAT(
       gates("GenericWorkload=true,DRAAdminAccess=true,DRADerivedAttributes=true").ignored(37),
       ElementsAre(

@@ -14,7 +14,7 @@ struct DurationCase {
   std::optional<base::Duration> want;
 };
 
-// Values as Go's time.ParseDuration gives them.
+// The expected values are those of Go's time.ParseDuration.
 const DurationCase kCases[] = {
     {"0", 0ns},
     {"+0", 0ns},

@@ -1,4 +1,4 @@
-// Files that mean harm, or were damaged: an error in bounded time and memory, never a crash.
+// Malicious or damaged files must cause an error within bounded time and memory, and never a crash.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -23,7 +23,7 @@ std::string repeated(std::string_view piece, std::size_t count) {
   return out;
 }
 
-// Nine levels of nine aliases each: a billion values when written out.
+// Returns nine levels of nine aliases each, which expand to billions of values.
 std::string aliasBomb() {
   std::string text = "a0: &a0 [x, x, x, x, x, x, x, x, x]\n";
   for (int level = 1; level < 10; ++level) {
@@ -42,7 +42,7 @@ TEST(HostileYaml, AnAliasToItselfIsRefused) {
               HasSubstr("an alias refers to the value that contains it"));
 }
 
-TEST(HostileYaml, HonestAliasesAreFollowed) {
+TEST(HostileYaml, OrdinaryAliasesAreFollowed) {
   EXPECT_EQ(problemOf(withHeader("leaderElection: {leaderElect: false, leaseDuration: &d 9s, "
                                  "renewDeadline: *d}\n")),
             "");
@@ -65,7 +65,7 @@ TEST(HostileYaml, SizeIsLimited) {
               HasSubstr("more than 20000 values"));
 }
 
-TEST(HostileYaml, ManyMistakesAreCountedNotAllShown) {
+TEST(HostileYaml, OnlyTheFirstErrorsAreShownAndTheRestAreCounted) {
   std::string body;
   for (int i = 0; i < 5'000; ++i) body += fmt::format("field{}: 1\n", i);
   const std::string problem = problemOf(withHeader(body));
@@ -94,7 +94,7 @@ TEST(HostileYaml, WhatIsNotOneObjectIsRefused) {
   for (const auto& [text, want] : cases) EXPECT_THAT(problemOf(text), HasSubstr(want)) << text;
 }
 
-TEST(HostileYaml, TextOfTheFileCannotForgeALine) {
+TEST(HostileYaml, AFieldNameCannotInjectALineIntoTheError) {
   const std::string problem = problemOf(withHeader("\"a\\nroot: fine\": 1\n"));
   EXPECT_EQ(std::count(problem.begin(), problem.end(), '\n'), 0) << problem;
 }

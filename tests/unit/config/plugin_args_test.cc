@@ -59,7 +59,7 @@ TEST(PluginArgs, PackingTakesPricesAndWritesThemAgain) {
   EXPECT_THAT(schedulerConfigYaml(*config), HasSubstr("\"m5.large\": 0.096"));
 }
 
-TEST(PluginArgs, PackingTakesItsThreeSettings) {
+TEST(PluginArgs, PackingAcceptsQuantumImbalanceWeightAndWindow) {
   const auto config = loadArgs("Packing",
                                "{apiVersion: config.stowage.dev/v1alpha1, kind: PackingArgs, "
                                "quantum: 10, imbalanceWeight: 0.25, window: 99}");
@@ -78,7 +78,7 @@ TEST(PluginArgs, SpareCapacityIsWrittenOnlyIfItIsSet) {
   EXPECT_THAT(schedulerConfigYaml(*unset), ::testing::Not(HasSubstr("spareCapacityPercent")));
 }
 
-TEST(PluginArgs, RandomTakesTheNumberOfNodesTheSeedAndWhatIsBest) {
+TEST(PluginArgs, RandomAcceptsTheSampleSizeTheSeedAndTheScore) {
   const auto config = loadArgs("Random", "{kind: RandomArgs, d: 16, seed: 7, best: Packing}");
   ASSERT_TRUE(config.has_value()) << config.error().message();
   const auto& args = config->profiles[0].args.get<RandomArgs>();
@@ -88,7 +88,7 @@ TEST(PluginArgs, RandomTakesTheNumberOfNodesTheSeedAndWhatIsBest) {
   EXPECT_THAT(schedulerConfigYaml(*config), HasSubstr("best: \"Packing\""));
 }
 
-TEST(PluginArgs, RandomCountsPodsWithAndWithoutCapacity) {
+TEST(PluginArgs, RandomAcceptsBothScoresThatCountPods) {
   EXPECT_EQ(RandomArgs().best, "FewestPodsPerCapacity");
   for (const std::string best : {"FewestPods", "FewestPodsPerCapacity"}) {
     const auto config = loadArgs("Random", "{best: " + best + "}");
@@ -97,7 +97,7 @@ TEST(PluginArgs, RandomCountsPodsWithAndWithoutCapacity) {
   }
 }
 
-TEST(PluginArgs, RandomNamesTheScoresThatItTakes) {
+TEST(PluginArgs, RandomRefusesUnknownScoresAndPreferences) {
   const auto unknown = loadArgs("Random", "{best: Pack}");
   ASSERT_FALSE(unknown.has_value());
   EXPECT_THAT(unknown.error().message(), HasSubstr("best: is \"Pack\"; give one of FewestPods, "));
@@ -108,7 +108,7 @@ TEST(PluginArgs, RandomNamesTheScoresThatItTakes) {
       HasSubstr("best: NodeAffinity is already applied before the random nodes are chosen"));
 }
 
-TEST(PluginArgs, ConsistentHashTakesItsKeyAndTheCap) {
+TEST(PluginArgs, ConsistentHashAcceptsItsKeyAndLoadLimit) {
   const auto config =
       loadArgs("ConsistentHash", "{key: Label, label: model, epsilon: 0.1, resource: memory}");
   ASSERT_TRUE(config.has_value()) << config.error().message();
@@ -152,7 +152,7 @@ TEST(PluginArgs, NodeResourcesFitTakesIgnoredResourcesAndItsStrategy) {
   EXPECT_THAT(args.resources, ElementsAre(ResourceSpec{"cpu", 3}, ResourceSpec{"memory", 1}));
 }
 
-TEST(PluginArgs, ACurveIsTakenPointByPoint) {
+TEST(PluginArgs, RequestedToCapacityRatioReadsEveryPointOfTheShape) {
   const auto config = loadArgs(
       "NodeResourcesFit",
       "{scoringStrategy: {type: RequestedToCapacityRatio, requestedToCapacityRatio: {shape: "
@@ -195,7 +195,7 @@ TEST(PluginArgs, AnAddedAffinityIsTaken) {
             (kubeapi::SelectorRequirement{"ssd", Op::kExists, {}}));
 }
 
-TEST(PluginArgs, DefaultConstraintsAreTakenWithTheirRefinements) {
+TEST(PluginArgs, DefaultConstraintsAreReadWithTheirOptionalFields) {
   const auto config =
       loadArgs("PodTopologySpread",
                "{defaultingType: List, defaultConstraints: [{maxSkew: 2, topologyKey: zone, "
@@ -218,7 +218,7 @@ TEST(PluginArgs, DefaultConstraintsAreTakenWithTheirRefinements) {
   EXPECT_FALSE(args.default_constraints[1].do_not_schedule);
 }
 
-TEST(PluginArgs, SpreadingIsUpstreamsByDefaultOnlyWhereUpstreamsPluginsAre) {
+TEST(PluginArgs, SystemSpreadingIsTheDefaultOnlyWithUpstreamsPlugins) {
   const auto plain = loadSchedulerConfig(withHeader("profiles: [{}]"), "s.yaml");
   ASSERT_TRUE(plain.has_value()) << plain.error().message();
   EXPECT_FALSE(plain->profiles[0].args.get<PodTopologySpreadArgs>().system_defaults);
@@ -233,7 +233,7 @@ TEST(PluginArgs, SpreadingIsUpstreamsByDefaultOnlyWhereUpstreamsPluginsAre) {
   EXPECT_TRUE(asked->profiles[0].args.get<PodTopologySpreadArgs>().system_defaults);
 }
 
-TEST(PluginArgs, SparingOtherSchedulersIsStowagesOwn) {
+TEST(PluginArgs, SpareOtherSchedulersNeedsStowagesApiVersion) {
   const auto config = loadArgs("DefaultPreemption",
                                "{apiVersion: config.stowage.dev/v1alpha1, kind: "
                                "DefaultPreemptionArgs, minCandidateNodesAbsolute: 7, "
@@ -246,7 +246,7 @@ TEST(PluginArgs, SparingOtherSchedulersIsStowagesOwn) {
   EXPECT_THAT(plain.error().message(), ::testing::HasSubstr("config.stowage.dev/v1alpha1"));
 }
 
-// What /configz shows can be fed back.
+// The output of /configz must be usable as a configuration file.
 TEST(PluginArgs, EveryArgSurvivesBeingWrittenAndRead) {
   const char* const kAll =
       "profiles:\n- plugins: {}\n  pluginConfig:\n"
@@ -291,7 +291,7 @@ TEST(PluginArgs, EveryArgSurvivesBeingWrittenAndRead) {
             a.get<PodTopologySpreadArgs>().default_constraints.at(0).match_label_keys);
 }
 
-TEST(PluginArgs, OtherPluginsKeepUpstreamsDefaultsUnlessTold) {
+TEST(PluginArgs, UnsetArgsKeepUpstreamsDefaults) {
   const auto config = loadArgs("InterPodAffinity", "{hardPodAffinityWeight: 7}");
   ASSERT_TRUE(config.has_value()) << config.error().message();
   const PluginArgs& args = config->profiles[0].args;

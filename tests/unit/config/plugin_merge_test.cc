@@ -1,4 +1,4 @@
-// Upstream's rules for `plugins`, case by case. What upstream gives was worked out by hand from
+// Tests kube-scheduler's rules for merging `plugins`. The expected results were derived by reading
 // mergePlugins and expandMultiPointPlugins of v1.36.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -21,7 +21,7 @@ base::Result<SchedulerConfig> loadPlugins(const std::string& plugins) {
       withHeader("profiles:\n- schedulerName: a\n  plugins: " + plugins + "\n"), "s.yaml");
 }
 
-// "A B*2": names in order, with the weight where it counts.
+// Lists the plugins of an extension point in order. Score plugins have their weight, as in "B*2".
 std::string pointOf(const base::Result<SchedulerConfig>& config, ExtensionPoint point) {
   if (!config) return config.error().message();
   std::string out;
@@ -133,7 +133,7 @@ TEST(PluginMerge, RefusesWhatUpstreamRefuses) {
   }
 }
 
-TEST(PluginMerge, AProfileWithoutPluginsPacks) {
+TEST(PluginMerge, AProfileWithoutPluginsUsesPacking) {
   const auto config = loadSchedulerConfig(withHeader("profiles: [{schedulerName: a}]\n"), "s.yaml");
   EXPECT_EQ(pointOf(config, ExtensionPoint::kScore),
             "TaintToleration*3 NodeAffinity*2 PodTopologySpread*2 InterPodAffinity*2 Packing*1");
@@ -144,7 +144,7 @@ TEST(PluginMerge, AProfileWithoutPluginsPacks) {
       loadPlugins("{}")->profiles[0].args.get<scheduling::PodTopologySpreadArgs>().system_defaults);
 }
 
-// /configz is compared with that of the cluster's kube-scheduler.
+// The order matters because /configz is compared with that of the cluster's kube-scheduler.
 TEST(PluginMerge, PluginsAreListedInTheOrderOfTheVersion) {
   const auto listed = [](int minor, const std::string& plugins, ExtensionPoint point) {
     auto config = loadPlugins(plugins);
@@ -183,7 +183,7 @@ TEST(PluginMerge, AcceptsPluginsAtTheExtensionPointsOfEveryVersion) {
           .has_value());
 }
 
-TEST(PluginMerge, PluginsThatAreNotBuiltAreNamedAtStart) {
+TEST(PluginMerge, UnimplementedPluginsGetANoticeAtStartup) {
   const auto config = loadPlugins("{multiPoint: {enabled: [{name: PodGroupPodsCount}]}}");
   std::string all;
   for (const Notice& notice : config->notices) all += notice.text + "\n";
@@ -191,7 +191,7 @@ TEST(PluginMerge, PluginsThatAreNotBuiltAreNamedAtStart) {
   EXPECT_THAT(all, Not(HasSubstr("DynamicResources")));
 }
 
-TEST(PluginMerge, OnePluginSelectsTheNodeAndReplacesTheScoresThatRateNodes) {
+TEST(PluginMerge, OnlyOnePluginMaySelectTheNodeAndItOverridesResourceScores) {
   const auto config = loadPlugins("{score: {enabled: [{name: Random}]}}");
   ASSERT_TRUE(config.has_value()) << config.error().message();
   std::string all;
@@ -205,7 +205,7 @@ TEST(PluginMerge, OnePluginSelectsTheNodeAndReplacesTheScoresThatRateNodes) {
               HasSubstr("plugins.score: Random and ConsistentHash are enabled, and each selects"));
 }
 
-TEST(PluginCatalogue, NamesAreUniqueAndTheDefaultsAreThoseOfVersion136) {
+TEST(PluginCatalogue, NamesAreUniqueAndTheUpstreamDefaultsAreListedInOrder) {
   std::vector<std::string> defaults;
   std::set<std::string_view> seen;
   for (const PluginInfo& plugin : scheduling::pluginCatalogue()) {

@@ -1,4 +1,4 @@
-// `rebalancing`, `startFirst`, `gangs` and `hotNodes` of the configuration.
+// Tests the fields `rebalancing`, `startFirst`, `gangs` and `hotNodes` of the configuration.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -62,7 +62,7 @@ TEST(RebalancingConfigTest, IsWrittenAsItIsRead) {
 
 TEST(RebalancingConfigTest, AWindowGoesPastMidnightAndFollowsSummerTime) {
   const RebalancingConfig settings = load(kFull).value().rebalancing;
-  // Summer time begins in the night to Sunday, 30 March.
+  // Summer time begins early on Sunday, 30 March.
   for (const auto& [time, open] : {std::pair("2025-03-28T03:00:00Z", false),
                                    {"2025-03-28T20:59:59Z", false},
                                    {"2025-03-28T21:00:00Z", true},

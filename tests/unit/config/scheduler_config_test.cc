@@ -103,7 +103,7 @@ TEST(SchedulerConfig, NullMeansNotGiven) {
 struct BadCase {
   const char* name;
   std::string body;
-  const char* want;  // one whole line of the message
+  const char* want;  // One complete line of the error message.
 };
 
 std::vector<BadCase> badFields() {
@@ -186,7 +186,7 @@ TEST(SchedulerConfig, AFileWithoutVersionAndKindSaysWhatToWrite) {
             "s.yaml:1:1: kind: is missing; give KubeSchedulerConfiguration");
 }
 
-TEST(SchedulerConfig, TheNameOfTheDefaultSchedulerNeedsConsent) {
+TEST(SchedulerConfig, TheNameDefaultSchedulerNeedsAnExplicitOptIn) {
   const std::string file = withHeader("profiles:\n- schedulerName: default-scheduler\n");
   EXPECT_THAT(problemOf(file), HasSubstr("default-scheduler belongs to kube-scheduler"));
   EXPECT_EQ(problemOf(file, {.scheduler_name = "default-scheduler"}), "");
@@ -213,7 +213,7 @@ TEST(SchedulerConfig, TheNameFlagCannotNameSeveralProfilesAtOnce) {
               HasSubstr("\"c\" names none of the 2 profiles"));
 }
 
-TEST(SchedulerConfig, AWrongNameFlagIsNamedAsTheFlag) {
+TEST(SchedulerConfig, AnInvalidSchedulerNameIsAttributedToTheFlag) {
   const auto wrong = defaultSchedulerConfig({.scheduler_name = "Bad Name"});
   ASSERT_FALSE(wrong);
   EXPECT_THAT(wrong.error().message(),

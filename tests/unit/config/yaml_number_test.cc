@@ -1,5 +1,5 @@
-// The values are what sigs.k8s.io/yaml 1.6.0 and encoding/json make of these texts, for int64 and
-// int32 fields.
+// The expected values are what sigs.k8s.io/yaml 1.6.0 and encoding/json produce for int64 and int32
+// fields.
 #include "config/yaml_number.h"
 
 #include <gtest/gtest.h>
@@ -12,7 +12,7 @@
 namespace stowage::config {
 namespace {
 
-TEST(YamlNumber, WholeNumbersInAllTheirForms) {
+TEST(YamlNumber, ParsesWholeNumbersInEveryNotation) {
   struct Row {
     const char* text;
     std::int64_t value;
@@ -54,7 +54,7 @@ TEST(YamlNumber, WholeNumbersInAllTheirForms) {
   }
 }
 
-TEST(YamlNumber, FractionsAndWhatDoesNotFitAreNotWhole) {
+TEST(YamlNumber, FractionsAndValuesBeyondInt64AreNotWholeNumbers) {
   for (const char* text : {"1.5", ".5", "+.5", "1e-1", "1_000.5", "1e20", "9.3e18",
                            "9223372036854775808", "-9223372036854775809", "18446744073709551616"}) {
     const auto number = parseYamlNumber(text);
@@ -63,20 +63,20 @@ TEST(YamlNumber, FractionsAndWhatDoesNotFitAreNotWhole) {
   }
 }
 
-TEST(YamlNumber, TheRestIsText) {
+TEST(YamlNumber, OtherScalarsAreNotNumbers) {
   for (const char* text : {"",      "+",   "-",   ".",    "_",     "_1",   "+-5",   "--5",   "-+5",
                            "0x",    "0b",  "0b2", "0xg",  "0x1p4", "1:30", "1,000", "1e",    "1e+",
                            "1e400", "inf", "nan", ".inf", "5 5",   "0x-5", "5x",    "\u0663"})
     EXPECT_FALSE(parseYamlNumber(text).has_value()) << text;
 }
 
-TEST(ObjectReaderNumbers, OneLetterIsText) {
+TEST(ObjectReaderNumbers, TheLettersYAndNAreTextAndNotBooleans) {
   Problems problems("f");
   const YamlNodePtr root = parseYaml("[y, n, Y, N]", problems);
   for (const auto& item : root->items) EXPECT_TRUE(isText(*item)) << item->text;
 }
 
-// Templates write whole numbers as 1e+06 or 120.0.
+// Helm templates can write whole numbers as 1e+06 or 120.0.
 TEST(ObjectReaderNumbers, AFieldTakesAWholeNumberInAnyForm) {
   const auto read = [](const std::string& text) {
     Problems problems("f");

@@ -1,4 +1,4 @@
-// The advice follows from why the room or the node is missing.
+// Tests that the advice of `explain` addresses the reason why a pod has no capacity or no node.
 #include "unit/explain/explain_harness.h"
 
 namespace stowage::testing {
@@ -43,7 +43,7 @@ class Causes : public ExplainTest {
   }
 };
 
-TEST_F(Causes, ADaemonOnAFullNodeGetsTheRoomOfAnotherPod) {
+TEST_F(Causes, ProposesMovingAnotherPodIfADaemonSetPodsNodeIsFull) {
   add(worker("n1").pods("2"));
   add(worker("n2"));
   add(makePod("bare").node("n1"));
@@ -58,14 +58,14 @@ TEST_F(Causes, ADaemonOnAFullNodeGetsTheRoomOfAnotherPod) {
   EXPECT_EQ(found.proposals.at(0).steps.at(0).command,
             "kubectl cordon n1 && kubectl delete pod web -n default");
   EXPECT_THAT(found.proposals.at(0).steps.at(1).command, HasSubstr("kubectl uncordon n1"));
-  // The cordon of somebody else stays.
+  // If the node was already cordoned, the proposal must not uncordon it.
   add(worker("n1").pods("2").unschedulable());
   add(agent("agent").tolerateKey("node.kubernetes.io/unschedulable"));
   EXPECT_THAT(textsOf(explainPod("agent")).at(0),
               AllOf(StartsWith("move pod"), Not(HasSubstr("cordon"))));
 }
 
-TEST_F(Causes, APodWithALocalVolumeIsToldWhichNeighboursToMove) {
+TEST_F(Causes, ProposesMovingOtherPodsOffTheNodeOfALocalVolume) {
   add(worker("n1"));
   add(worker("n2"));
   addLocalVolume(kHost, "n1");
@@ -90,7 +90,7 @@ TEST_F(Causes, NeighboursThatCannotMoveSafelyAreNamedWithoutACommand) {
   EXPECT_THAT(textsOf(found), Each(Not(StartsWith("move"))));
 }
 
-TEST_F(Causes, NoPodMovesThatLosesDataOrRoomOrBreaksItsBudget) {
+TEST_F(Causes, ProposesNoMoveThatLosesDataFitsNowhereOrViolatesABudget) {
   const auto proposals = [&] { return textsOf(explainPod("agent")); };
   const auto only_priority = ElementsAre(HasSubstr("priority class"));
   add(worker("n1"));
@@ -130,7 +130,8 @@ TEST_F(Causes, ARolloutWaitsForItsOwnOldPods) {
     EXPECT_EQ(found.proposals.at(0).steps.at(0).command,
               "kubectl patch deployment/web -n default -p "
               R"('{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}}')");
-    // The pods in its way are of its own revision, of a newer one, or of another Deployment.
+    // The rollout is not the cause if the blocking pods belong to the same revision, a newer one,
+    // or another Deployment.
     for (const PodBuilder& pod : {web("next", 2), web("next", 1), web("next", 3, "shop")}) {
       add(rule(pod));
       EXPECT_THAT(explainPod("next").sentence, Not(HasSubstr("rollout")));
@@ -138,7 +139,7 @@ TEST_F(Causes, ARolloutWaitsForItsOwnOldPods) {
   }
 }
 
-TEST_F(Causes, OldPodsThatAreNotInTheWayAreNoCause) {
+TEST_F(Causes, ARolloutIsNotBlamedIfItsOldPodsDoNotBlockTheNewOne) {
   add(worker("n1"));
   add(web("old", 1).node("n1"));
   add(makePod("other").hostPort(80).node("n1"));
@@ -146,7 +147,7 @@ TEST_F(Causes, OldPodsThatAreNotInTheWayAreNoCause) {
   EXPECT_THAT(explainPod("next").sentence, Not(HasSubstr("rollout")));
 }
 
-TEST_F(Causes, ARolloutStopsEnoughPodsWhicheverTheControllerChooses) {
+TEST_F(Causes, TheProposedMaxUnavailableSufficesWhicheverOldPodsStop) {
   add(worker("n1"));
   add(worker("n2"));
   add(makePod("other").cpu("4").node("n2"));
@@ -163,7 +164,7 @@ TEST_F(Causes, ARolloutStopsEnoughPodsWhicheverTheControllerChooses) {
   EXPECT_THAT(textsOf(found), Contains(StartsWith("raise maxUnavailable of Deployment web to 3")));
 }
 
-TEST_F(Causes, TheAdviceForAnOnlyPodNamesTheOutage) {
+TEST_F(Causes, TheAdviceForASingleReplicaWarnsOfTheOutage) {
   add(worker("n1"));
   add(makeClaim("data").modes({"ReadWriteOncePod"}).boundTo("pv"));
   add(makeVolume("pv").modes({"ReadWriteOncePod"}).claimedBy("default", "data", "uid-data"));
@@ -185,7 +186,7 @@ TEST_F(Causes, ADaemonSetThatSurgesWaitsForItsOldPod) {
   EXPECT_THAT(textsOf(explainPod("next")).at(0), StartsWith("set maxSurge to 0"));
 }
 
-TEST_F(Causes, ANodeWithADeviceLacksItsDevicePlugin) {
+TEST_F(Causes, SuspectsTheDevicePluginIfANodeHasUnadvertisedDevices) {
   const std::vector<std::pair<NodeBuilder, const char*>> cases = {
       {worker("g1").allocatable("nvidia.com/gpu", "0"), "nvidia.com/gpu"},
       {worker("g1").allocatable("example.test/fpga", "0"), "example.test/fpga"},
@@ -204,7 +205,7 @@ TEST_F(Causes, ANodeWithADeviceLacksItsDevicePlugin) {
   }
 }
 
-TEST_F(Causes, TheTaintOfADeviceAlsoShowsIt) {
+TEST_F(Causes, SuspectsTheDevicePluginIfANodeHasAGpuTaint) {
   NodeBuilder node = worker("g1");
   node.edit().taints.push_back({"nvidia.com/gpu", {}, kubeapi::TaintEffect::kNoSchedule});
   add(node);
@@ -212,7 +213,7 @@ TEST_F(Causes, TheTaintOfADeviceAlsoShowsIt) {
   EXPECT_THAT(textsOf(explainPod("train")).at(0), StartsWith("start or repair the device plugin"));
 }
 
-TEST_F(Causes, ADaemonsRequestIsLoweredLast) {
+TEST_F(Causes, LoweringADaemonSetsRequestIsProposedLast) {
   add(worker("n1").cpu("4"));
   add(makePod("bare").cpu("3").node("n1"));
   add(agent("agent").cpu("1500m"));
@@ -220,7 +221,7 @@ TEST_F(Causes, ADaemonsRequestIsLoweredLast) {
               ElementsAre(HasSubstr("system-node-critical"), StartsWith("lower the cpu request")));
 }
 
-TEST_F(Causes, OtherNodesLackTheDeviceItself) {
+TEST_F(Causes, ProposesANewNodeIfNoNodeHasTheDevice) {
   add(makePod("train").request("nvidia.com/gpu", "1"));
   for (const NodeBuilder& node : {worker("g1").label("nvidia.com/gpu.present", "false"),
                                   worker("g1").label("amd.com/gpu.family", "AI"),
@@ -232,7 +233,7 @@ TEST_F(Causes, OtherNodesLackTheDeviceItself) {
   }
 }
 
-TEST_F(Causes, ReservedNodesComeAfterANewNode) {
+TEST_F(Causes, ProposesANewNodeBeforeUsingReservedNodes) {
   add(worker("n1"));
   add(makePod("other").cpu("4").node("n1"));
   add(makePod("web").cpu("1"));
@@ -242,7 +243,7 @@ TEST_F(Causes, ReservedNodesComeAfterANewNode) {
     EXPECT_THAT(texts.at(0), StartsWith("add a node like n1"));
     EXPECT_THAT(texts.at(1), HasSubstr("reserved for other pods"));
   }
-  // These pods belong there.
+  // These pods ask for what the reserved node offers, so the toleration is proposed first.
   for (const PodBuilder& pod :
        {makePod("web").request("nvidia.com/gpu", "1"), makePod("web").nodeSelector("pool", "x")}) {
     add(pod);
@@ -250,7 +251,7 @@ TEST_F(Causes, ReservedNodesComeAfterANewNode) {
   }
 }
 
-TEST_F(Causes, TheNodeOfALocalVolumeIsGone) {
+TEST_F(Causes, ProposesDeletingTheClaimIfTheNodeOfALocalVolumeIsGone) {
   add(worker("n1"));
   add(makeClass("local").waits());
   for (const char* key : {kHost, "topology.topolvm.io/node"}) {
@@ -268,7 +269,7 @@ TEST_F(Causes, TheNodeOfALocalVolumeIsGone) {
   EXPECT_THAT(textsOf(explainPod("db-0")), ElementsAre(HasSubstr("provide a volume")));
 }
 
-TEST_F(Causes, ANodeThatOnlyTheInputLacksIsNotGone) {
+TEST_F(Causes, ProposesNothingIfTheVolumesNodeMayJustBeUnread) {
   add(worker("n1"));
   add(makePod("other").node("n9"));
   addLocalVolume(kHost, "n9");
@@ -277,7 +278,7 @@ TEST_F(Causes, ANodeThatOnlyTheInputLacksIsNotGone) {
   EXPECT_THAT(found.proposals, IsEmpty());
 }
 
-TEST_F(Causes, AVolumeThatStillHasItsPlaceIsNeverGivenUp) {
+TEST_F(Causes, NeverProposesDeletingAVolumeThatCanStillBeUsed) {
   add(worker("n1").zone("a").label("topology.topolvm.io/node", "n1"));
   addLocalVolume("topology.kubernetes.io/zone", "b");
   EXPECT_THAT(textsOf(explainPod("db-0")), ElementsAre(StartsWith("add a node")));
@@ -286,7 +287,7 @@ TEST_F(Causes, AVolumeThatStillHasItsPlaceIsNeverGivenUp) {
   EXPECT_THAT(textsOf(explainPod("db-0")), ElementsAre(StartsWith("lower the cpu request")));
 }
 
-TEST_F(Causes, NoFreeResourcesAreCountedIfAllNodesAreClosedToThePod) {
+TEST_F(Causes, NoFreeCapacityIsListedIfTaintsAndSelectorsExcludeAllNodes) {
   add(worker("n1").taint("dedicated", "db"));
   add(worker("n2").label("disk", "hdd"));
   add(makePod("web").cpu("1").nodeSelector("disk", "ssd"));
@@ -338,7 +339,7 @@ TEST_F(Causes, AMisspeltOrMissingStorageClassIsNamed) {
   EXPECT_THAT(explainPod("p").sentence, HasSubstr("no default StorageClass"));
 }
 
-TEST_F(Causes, APodThatMustFollowAnotherOntoAFullNodeNamesIt) {
+TEST_F(Causes, NamesThePodOnAFullNodeThatAffinityRequires) {
   for (const char* name : {"n1", "n2"}) add(makeNode(name).cpu("4"));
   add(makePod("service").cpu("3").node("n1"));
   add(makePod("agent").label("run", "1").node("n1"));

@@ -1,4 +1,4 @@
-// What explain says about pods with ResourceClaims.
+// Tests what `explain` reports about pods with ResourceClaims.
 #include "explain/devices.h"
 
 #include "explain/explanation_json.h"
@@ -15,7 +15,7 @@ using ::testing::SizeIs;
 
 class ExplainDevicesTest : public testing::ExplainTest {
  protected:
-  // Also carries out each proposal.
+  // Explains the pod, and checks that each proposal makes it schedulable.
   Explanation about(const Symbol& name, const std::string& without_kind = "") {
     const snapshot::Snapshot snapshot = cluster_.read(without_kind);
     objects_ = snapshot.objects;
@@ -29,7 +29,7 @@ class ExplainDevicesTest : public testing::ExplainTest {
   Cluster cluster_;
 };
 
-TEST_F(ExplainDevicesTest, CountsDevicesAndNamesNoClaimOfOthers) {
+TEST_F(ExplainDevicesTest, CountsDevicesWithoutNamingTheClaimsOfOtherPods) {
   cluster_.node("cpu", 0).node("n1", 4).waiting("p", "count: 2");
   cluster_.add(
       "DeviceTaintRule", "r",
@@ -89,7 +89,7 @@ TEST_F(ExplainDevicesTest, SaysWhichPartOfARequestNoDeviceMatches) {
   EXPECT_THAT(about("picky").notes, Contains(HasSubstr("n1 has devices of the class gpu, but")));
 }
 
-TEST_F(ExplainDevicesTest, ANewNodeHasOtherUuidsAndTheSameDaemons) {
+TEST_F(ExplainDevicesTest, ProposesNoNewNodeIfUuidsOrDaemonSetsWouldStillBlock) {
   cluster_.node("n1", 2).running("a", "n1", 0).waiting("both", "count: 2");
   cluster_.waiting("pinned", Cluster::selecting("device.attributes['gpu.x'].uuid == 'n1d0'"));
   cluster_.owner = "DaemonSet";
@@ -125,7 +125,7 @@ TEST_F(ExplainDevicesTest, ShowsRefusalsAndErrorsOfSelectors) {
   EXPECT_THAT(about("failed").notes, Contains(HasSubstr("no such key: colour")));
 }
 
-TEST_F(ExplainDevicesTest, TellsMissingObjectsFromUnreadOnes) {
+TEST_F(ExplainDevicesTest, DistinguishesMissingObjectsFromUnreadOnes) {
   cluster_.node("n1", 1).pod("p", "", Cluster::kShared).waiting("q");
   EXPECT_THAT(about("p").sentence, HasSubstr("could not find ResourceClaim"));
   for (const std::string kind : {"ResourceClaim", "ResourceSlice", "DeviceClass"})
@@ -140,12 +140,12 @@ TEST_F(ExplainDevicesTest, TellsMissingObjectsFromUnreadOnes) {
   EXPECT_THAT(about("r").proposals, SizeIs(0));
 }
 
-TEST_F(ExplainDevicesTest, DoubtsDevicesWhoseClaimsWereNotRead) {
+TEST_F(ExplainDevicesTest, WarnsThatTheAnswerMayBeWrongIfClaimsWereNotRead) {
   cluster_.node("n1", 1).running("a", "n1", 0).pod("p", "", Cluster::kExtended);
   EXPECT_THAT(about("p", "ResourceClaim").sentence, HasSubstr("may be wrong"));
 }
 
-TEST_F(ExplainDevicesTest, RoomOfDevicePluginsCountsApartFromClaims) {
+TEST_F(ExplainDevicesTest, FreeCapacityOfDevicePluginsIsCountedSeparatelyFromDra) {
   cluster_.pluginNode("n1", 1)
       .pod("a", "n1", Cluster::kExtended)
       .node("n2", 0)
@@ -156,13 +156,13 @@ TEST_F(ExplainDevicesTest, RoomOfDevicePluginsCountsApartFromClaims) {
   EXPECT_EQ(found.free_capacity[1].sum, 15000);
 }
 
-TEST_F(ExplainDevicesTest, ARunningPodIsJudgedWithItsDevicesFree) {
+TEST_F(ExplainDevicesTest, ARunningPodIsEvaluatedAsIfItsOwnDevicesWereFree) {
   cluster_.node("n1", 1).node("n2", 1).running("a", "n1", 0).runningExtended("b", "n2", 0);
   for (const char* name : {"a", "b"})
     EXPECT_THAT(about(name).sentence, HasSubstr("the only one of 2 nodes"));
 }
 
-TEST_F(ExplainDevicesTest, ReplicasWithOtherClaimsGetOtherAnswers) {
+TEST_F(ExplainDevicesTest, ReplicasWithDifferentClaimsGetDifferentAnswers) {
   cluster_.node("n1", 1).waiting("a").waiting("b", "count: 2");
   const PendingPods list = listPendingPods(cluster_.read(), "", {});
   EXPECT_EQ(list.pods.at(0).outcome, Outcome::kFits);

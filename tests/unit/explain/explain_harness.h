@@ -1,5 +1,5 @@
-// A cluster of a few objects, and explanations of its pods. Each proposal is carried out on a fresh
-// cluster: the pod must then get a node.
+// The fixture for tests of `explain`. It applies each proposal to a fresh copy of the cluster, and
+// checks that the pod is then scheduled.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -16,7 +16,7 @@
 
 namespace stowage::testing {
 
-// The steps of a proposal in one line.
+// Joins the steps of a proposal into one line.
 inline std::string textOf(const explain::Proposal& proposal) {
   std::string text;
   for (const explain::Step& step : proposal.steps) text += (text.empty() ? "" : "; ") + step.text;
@@ -29,8 +29,8 @@ class ExplainTest : public ::testing::Test {
     objects_.put(built.build());
   }
 
-  // Also carries out each proposal. There is a scheduler for the pods, unless the test says
-  // otherwise.
+  // Explains the pod, and checks that each proposal makes it schedulable. By default, the pod's
+  // scheduler counts as running.
   explain::Explanation explainPod(std::string_view name, const explain::ExplainOptions& options = {
                                                              {}, {"stowage-scheduler"}}) {
     const auto pod = objects_.find<kubeapi::Pod>("default", name);
@@ -47,7 +47,7 @@ class ExplainTest : public ::testing::Test {
     return explain::explain(cluster, facts, pod, options);
   }
 
-  // The node that the scheduler gives the pod once the proposal is carried out. Nobody is evicted.
+  // Applies the proposal, and returns the node that the pod then gets without preemption.
   base::Symbol nodeAfter(const kubeapi::PodPtr& pod, const explain::Proposal& proposal) {
     simulation::VirtualClusterOptions options = clusterOptions();
     options.preemption = false;

@@ -1,4 +1,4 @@
-// What explain says about the members of a gang.
+// Tests what `explain` reports about the members of a gang.
 #include <gmock/gmock.h>
 
 #include <functional>
@@ -19,7 +19,7 @@ using ::testing::SizeIs;
 
 class ExplainGangTest : public ::testing::Test {
  protected:
-  // A node for each letter, in the rack of that name. Each takes two members.
+  // Adds a node for each letter, in the rack with that name. Each node fits two members.
   void nodes(const std::string& racks) {
     for (std::size_t i = 0; i < racks.size(); ++i)
       snapshot_.objects.put(testing::makeNode("n" + std::to_string(i))
@@ -112,7 +112,7 @@ TEST_F(ExplainGangTest, ProposesNoNodesForAnIncompleteOrRefusedGang) {
   }
 }
 
-TEST_F(ExplainGangTest, JudgesAGatedMemberWithoutAnyGates) {
+TEST_F(ExplainGangTest, EvaluatesAGatedMemberAsIfTheGangHadNoGates) {
   nodes("a");
   members(2, "2", [](auto& pod) { pod.spec.scheduling_gates = {"queue"}; });
   EXPECT_EQ(about("p0").outcome, Outcome::kGated);
@@ -125,7 +125,7 @@ TEST_F(ExplainGangTest, LeavesOutTheUnreadClaimsOfAllMembers) {
   EXPECT_THAT(about("p0").sentence, HasSubstr("apart from that, n0 would take the pod"));
 }
 
-TEST_F(ExplainGangTest, TellsAnUnreadPodGroupFromAnAbsentOne) {
+TEST_F(ExplainGangTest, DistinguishesAnUnreadPodGroupFromAMissingOne) {
   nodes("a");
   members(1, "1", [](auto& pod) { pod.spec.scheduling_group = "g"; });
   EXPECT_THAT(about("p0").sentence, HasSubstr("it does not exist"));
@@ -142,7 +142,7 @@ TEST_F(ExplainGangTest, AnAutoscalerDoesNotHelpIfTheMembersFitAcrossDomains) {
   EXPECT_THAT(help.text, HasSubstr("it ignores the topology key"));
 }
 
-TEST_F(ExplainGangTest, APodThatFitsIsToldForWhomTheRoomIsHeld) {
+TEST_F(ExplainGangTest, NamesTheGangWhoseReservationBlocksAPod) {
   nodes("a");
   snapshot_.objects.put(
       testing::makePod("web")
@@ -157,7 +157,7 @@ TEST_F(ExplainGangTest, APodThatFitsIsToldForWhomTheRoomIsHeld) {
               ::testing::EndsWith("reserves capacity for gang ml/a.b, which is below its minimum"));
 }
 
-TEST_F(ExplainGangTest, MarksAndFieldsWithoutEffectGetANote) {
+TEST_F(ExplainGangTest, AnnotationsAndFieldsWithoutEffectGetANote) {
   nodes("a");
   kubeapi::VolcanoPodGroup group;
   group.meta = testing::makePod("g").build()->meta;

@@ -1,4 +1,5 @@
-// Proposals come in the order of their harm, and leave alone what others manage.
+// Tests that `explain` lists the least harmful proposals first, and never proposes changes to
+// labels and taints that other software manages.
 #include "explain/object_text.h"
 #include "unit/explain/explain_harness.h"
 
@@ -24,7 +25,7 @@ class Harm : public ExplainTest {
 TEST_F(Harm, TheControlPlaneComesLastAndKeepsItsTaints) {
   for (const std::string role : {"control-plane", "master", "controlplane", "etcd"}) {
     const std::string key = "node-role.kubernetes.io/" + role;
-    // Some distributions protect it with a taint of another key.
+    // Some distributions protect the control plane with a taint that has another key.
     for (const std::string& taint : {key, std::string("CriticalAddonsOnly"), std::string("own")}) {
       add(machine("m0").label(key, "true").taint(taint, ""));
       add(machine("w0"));
@@ -47,7 +48,7 @@ TEST_F(Harm, ATolerationOfTheControlPlaneHidesNoProposalForAWorker) {
   EXPECT_EQ(found.proposals.back().node, "m0");
 }
 
-TEST_F(Harm, AClusterOfAControlPlaneAloneGetsAWorker) {
+TEST_F(Harm, ProposesAWorkerIfTheClusterHasOnlyAControlPlane) {
   add(machine("m0").taint("node-role.kubernetes.io/control-plane", ""));
   add(makePod("etcd").cpu("3").owner("Node", "m0").node("m0"));
   add(makePod("web").cpu("2"));
@@ -57,7 +58,7 @@ TEST_F(Harm, AClusterOfAControlPlaneAloneGetsAWorker) {
   EXPECT_FALSE(found.autoscaler->helps);
 }
 
-TEST_F(Harm, ANewNodeGoesBeforeACutOfMostOfARequest) {
+TEST_F(Harm, ProposesANewNodeBeforeCuttingMostOfARequest) {
   add(machine("w0"));
   add(makePod("other").cpu("3900m").node("w0"));
   add(makePod("web").cpu("2"));
@@ -77,7 +78,7 @@ TEST_F(Harm, NoProposalSendsAPodToAnotherPlatform) {
   EXPECT_THAT(proposalsFor("web"), ElementsAre(StartsWith("add a node like n1")));
 }
 
-TEST_F(Harm, TheSentenceAboutAPodThatNamesItsNodeBeginsWithThatNode) {
+TEST_F(Harm, TheSummaryBeginsWithTheNodeThatThePodRequires) {
   for (const char* name : {"n1", "n2", "n3"}) add(machine(name));
   add(makePod("other").cpu("4").node("n3"));
   PodBuilder daemon = makePod("agent").cpu("1").owner("DaemonSet", "agent");
@@ -87,7 +88,7 @@ TEST_F(Harm, TheSentenceAboutAPodThatNamesItsNodeBeginsWithThatNode) {
   EXPECT_THAT(explainPod("agent").sentence, HasSubstr("agent: 1 has too little cpu free"));
 }
 
-TEST_F(Harm, TheWorkloadChangesBeforeNodesAndOtherPods) {
+TEST_F(Harm, ProposesChangingTheWorkloadBeforeNodesAndOtherPods) {
   add(machine("n1").label("disk", "hdd"));
   add(makePod("web").nodeSelector("disk", "ssd"));
   EXPECT_THAT(proposalsFor("web"),
@@ -119,7 +120,7 @@ TEST_F(Harm, ManagedLabelsAreNeverSet) {
   EXPECT_THAT(proposalsFor("web"), Each(Not(HasSubstr("remove the label"))));
 }
 
-TEST_F(Harm, APoolWithoutNodesGetsOne) {
+TEST_F(Harm, ProposesANodeForASelectedPoolThatIsEmpty) {
   add(machine("w0").label("karpenter.sh/nodepool", "default"));
   add(makePod("train").nodeSelector("karpenter.sh/nodepool", "gpu"));
   const explain::Explanation found = explainPod("train");
@@ -128,7 +129,7 @@ TEST_F(Harm, APoolWithoutNodesGetsOne) {
   EXPECT_THAT(found.autoscaler->text, HasSubstr("unless it manages the pool"));
 }
 
-TEST_F(Harm, NoSecondNodeGetsAHostName) {
+TEST_F(Harm, NeverProposesANewNodeWithAnExistingHostName) {
   add(machine("w0"));
   add(makePod("other").cpu("4").node("w0"));
   add(makePod("web").cpu("1").nodeSelector("kubernetes.io/hostname", "w0"));
@@ -155,7 +156,7 @@ TEST_F(Harm, ManagedTaintsAreNeverRemoved) {
   }
 }
 
-TEST_F(Harm, CommandsQuoteTheTextOfOthers) {
+TEST_F(Harm, CommandsShellQuoteTaintsAndLabels) {
   add(machine("n1").taint("a;b", "$(id)"));
   add(makePod("web"));
   EXPECT_EQ(explainPod("web").proposals.back().steps[0].command,

@@ -1,4 +1,4 @@
-// Which pod a user means, the list of pending pods, and answers about input that is not complete.
+// Tests how `explain` selects a pod, lists pending pods, and handles incomplete input.
 #include <nlohmann/json.hpp>
 
 #include "explain/explanation_json.h"
@@ -31,7 +31,7 @@ class Input : public ::testing::Test {
   static PodBuilder pod(std::string_view name) {
     return makePod(name).scheduler("default-scheduler");
   }
-  // The name of the pod, or the error.
+  // Returns the name of the selected pod, or the error message.
   std::string select(std::string_view text, const std::string& ns = "") {
     const auto reference = explain::parsePodReference(text);
     if (!reference) return reference.error().message();
@@ -61,7 +61,7 @@ TEST_F(Input, APodIsNamedWithOrWithoutItsNamespace) {
     EXPECT_THAT(select(text), StartsWith("give NAME")) << text;
 }
 
-TEST_F(Input, AWorkloadStandsForItsPodThatWaits) {
+TEST_F(Input, AWorkloadNameSelectsItsPendingPod) {
   const auto replica = [](std::string_view name, const std::string& deployment) {
     return pod(name).owner("ReplicaSet", deployment + "-5d4").label("pod-template-hash", "5d4");
   };
@@ -122,7 +122,7 @@ TEST_F(Input, JsonSaysWhatWasReadAndWhatIsMissing) {
   EXPECT_EQ(explain::explanationJson(*explain::explanationFromJson(text)), text);
 }
 
-TEST_F(Input, AClaimThatTheFilesLackIsNotCreated) {
+TEST_F(Input, DoesNotProposeCreatingAClaimThatTheFilesLack) {
   add(pod("db").cpu("1").claim("data"));
   const Explanation found = answer("db");
   EXPECT_EQ(found.outcome, Outcome::kFitsNowhere);
@@ -130,7 +130,7 @@ TEST_F(Input, AClaimThatTheFilesLackIsNotCreated) {
               StartsWith("default/db needs PersistentVolumeClaim data, which the input lacks"));
   EXPECT_THAT(found.proposals, IsEmpty());
   EXPECT_THAT(found.input->missing.back().command, HasSubstr("kubectl get pvc"));
-  // The API server has listed all claims, unless it has refused.
+  // With a live cluster, the claim is known to be missing, unless listing claims was forbidden.
   EXPECT_THAT(textsOf(answer("db", false)),
               ElementsAre(StartsWith("create the PersistentVolumeClaim data")));
   snapshot_.input.missing = {{"listing persistentvolumeclaims: forbidden"}};

@@ -1,5 +1,5 @@
-// Pods that no node of a random cluster takes: every proposal, carried out on a fresh cluster,
-// gives the pod a node, and nothing in it is superfluous.
+// A property test for unschedulable pods in random clusters. Every proposal must make the pod
+// schedulable, and must need each of its steps.
 #include "base/rng.h"
 #include "testing/scheduling/random_objects.h"
 #include "unit/explain/explain_harness.h"
@@ -23,8 +23,8 @@ class RandomCluster {
     for (int i = 0; i < 40; ++i) objects_.put(make_.pod("p" + std::to_string(i)).build());
   }
 
-  // Lets the scheduler place what it can. Returns the pods that still wait, without their kin: one
-  // pod at a time is explained.
+  // Schedules all pods that fit, and returns the others. These are removed from the cluster, so
+  // that each can be explained on its own.
   std::vector<kubeapi::PodPtr> settle(const simulation::VirtualClusterOptions& options) {
     VirtualCluster cluster(objects_, options);
     cluster.schedule();
@@ -67,12 +67,13 @@ class RandomCluster {
 
 class Proposals : public ExplainTest {
  protected:
-  // What is wrong with the answer about a pod that no node takes; empty: nothing.
+  // Returns what is wrong with the explanation of an unschedulable pod, or an empty string.
   std::string faultOf(const kubeapi::PodPtr& pod, const Explanation& found) {
     for (const explain::Proposal& proposal : found.proposals) {
-      // Of nodes with equal scores it may be another one than the proposal names.
+      // Any node is accepted, because another node may have the same score as the proposed one.
       if (nodeAfter(pod, proposal).empty()) return textOf(proposal) + ": it still waits";
-      if (proposal.changes.size() != proposal.steps.size()) continue;  // steps change one object
+      // If several steps change the same object, they cannot be left out one by one.
+      if (proposal.changes.size() != proposal.steps.size()) continue;
       for (std::size_t i = 0; i < proposal.changes.size(); ++i) {
         explain::Proposal less = proposal;
         less.changes.erase(less.changes.begin() + static_cast<std::ptrdiff_t>(i));
@@ -84,7 +85,7 @@ class Proposals : public ExplainTest {
   }
 };
 
-TEST_F(Proposals, PlaceThePodEveryTime) {
+TEST_F(Proposals, AlwaysMakeThePodSchedulableWithoutNeedlessSteps) {
   constexpr std::size_t kReported = 10;
   int explained = 0;
   int without_proposal = 0;
@@ -104,7 +105,7 @@ TEST_F(Proposals, PlaceThePodEveryTime) {
     }
   }
   EXPECT_THAT(faults, ::testing::IsEmpty());
-  // Some pods ask for so many things at once that no few changes help.
+  // Some pods have so many constraints that no short list of changes helps.
   RecordProperty("without_proposal", without_proposal);
   EXPECT_LE(without_proposal, explained / 100);
 }

@@ -1,4 +1,5 @@
-// What users ask in public about pending pods, with the answer that they need.
+// Each test takes a question that users have asked about pending pods in public issue trackers, and
+// checks that `explain` answers it.
 #include <nlohmann/json.hpp>
 
 #include "explain/explanation_json.h"
@@ -23,7 +24,7 @@ NodeBuilder node(std::string_view name, std::string_view cpu = "4") {
   return makeNode(name).cpu(cpu).memory("16Gi").zone("a");
 }
 
-// kubernetes#33777: `kubectl top` shows an idle node.
+// In kubernetes#33777, the pod is pending although `kubectl top` shows an idle node.
 TEST_F(Questions, WhyInsufficientCpuWhenTheNodeIsIdle) {
   add(node("n1"));
   add(makePod("other").cpu("3500m").node("n1"));
@@ -37,8 +38,9 @@ TEST_F(Questions, WhyInsufficientCpuWhenTheNodeIsIdle) {
   EXPECT_EQ(textsOf(found).front(), "lower the cpu request of container main from 1 to 500m");
 }
 
-// kueue#4329: eight GPUs are free in sum. k8s-device-plugin#165: two asked, one a node.
-TEST_F(Questions, WhyNotWhenTheSumOfFreeResourcesSuffices) {
+// In kueue#4329, enough GPUs are free in total. In k8s-device-plugin#165, a pod requests two GPUs,
+// but each node has one.
+TEST_F(Questions, WhyAPodIsPendingIfEnoughResourcesAreFreeInTotal) {
   for (const char* name : {"g1", "g2", "g3"}) {
     add(node(name).allocatable("nvidia.com/gpu", "2"));
     add(makePod(std::string("on-") + name).request("nvidia.com/gpu", "1").node(name));
@@ -54,7 +56,7 @@ TEST_F(Questions, WhyNotWhenTheSumOfFreeResourcesSuffices) {
   EXPECT_TRUE(found.autoscaler->helps) << found.autoscaler->text;
 }
 
-TEST_F(Questions, WhyNotWhenNoNodeOffersTheResource) {
+TEST_F(Questions, WhyAPodIsPendingIfNoNodeOffersTheResource) {
   add(node("n1"));
   add(makePod("train").request("nvidia.com/gpu", "1"));
   const Explanation found = explainPod("train");
@@ -64,8 +66,8 @@ TEST_F(Questions, WhyNotWhenNoNodeOffersTheResource) {
   EXPECT_THAT(textsOf(found), ElementsAre(HasSubstr("add a node like n1")));
 }
 
-// kubernetes#53908: which node failed by which rule, for machines.
-TEST_F(Questions, WhichNodeFailedByWhichRule) {
+// kubernetes#53908 asks for a machine-readable list of the filter that rejected each node.
+TEST_F(Questions, WhichFilterRejectedEachNode) {
   add(node("small", "1"));
   add(node("tainted").taint("dedicated", "db"));
   add(node("closed").unschedulable());
@@ -90,7 +92,7 @@ TEST_F(Questions, WhichNodeFailedByWhichRule) {
                   "remove the taint dedicated=db:NoSchedule from node tainted"));
 }
 
-// kubernetes#81020, karpenter-provider-aws#2971: which volume, in which zone.
+// kubernetes#81020 and karpenter-provider-aws#2971 ask which volume conflicts, and in which zone.
 TEST_F(Questions, WhichVolumeInWhichZoneCausesTheConflict) {
   add(node("n1").zone("a"));
   add(node("n2").zone("b"));
@@ -108,7 +110,7 @@ TEST_F(Questions, WhichVolumeInWhichZoneCausesTheConflict) {
   EXPECT_EQ(conflict->nearest[0].detail,
             "claim data: volume pv-7 is in topology.kubernetes.io/zone=b");
   EXPECT_THAT(found.sentence, HasSubstr("1 cannot use its volume"));
-  // A node elsewhere would not do.
+  // A new node helps only in the volume's zone.
   EXPECT_THAT(textsOf(found), ElementsAre(HasSubstr("add a node like n2")));
 }
 
@@ -116,7 +118,8 @@ PodBuilder replica(std::string_view name, std::string_view revision) {
   return makePod(name).label("app", "web").label("pod-template-hash", revision).cpu("100m");
 }
 
-// kubernetes#98215, kubernetes#116629: a rollout hangs, since pods of the old revision count.
+// In kubernetes#98215 and kubernetes#116629, a rollout hangs because the spread constraint counts
+// pods of the old revision.
 TEST_F(Questions, WhyARolloutHangsOnSpreadConstraints) {
   add(node("n1").zone("a"));
   add(node("n2").zone("b"));
@@ -134,8 +137,8 @@ TEST_F(Questions, WhyARolloutHangsOnSpreadConstraints) {
   EXPECT_THAT(textsOf(found).front(), HasSubstr("matchLabelKeys: [pod-template-hash]"));
 }
 
-// kubernetes-sigs/karpenter#2257: the constraint asks for more zones than there are.
-TEST_F(Questions, WhyEvenZonesViolateMinDomains) {
+// In kubernetes-sigs/karpenter#2257, the constraint asks for more zones than the cluster has.
+TEST_F(Questions, WhyEvenlySpreadPodsViolateMinDomains) {
   add(node("n1").zone("a"));
   add(node("n2").zone("b"));
   add(replica("web-1", "v1").node("n1"));
@@ -149,14 +152,14 @@ TEST_F(Questions, WhyEvenZonesViolateMinDomains) {
   EXPECT_TRUE(found.autoscaler->helps) << found.autoscaler->text;
 }
 
-TEST_F(Questions, WhyNoNodeHasAMisspeltTopologyKey) {
+TEST_F(Questions, WhichTopologyKeyWasMeantIfItIsMisspelt) {
   add(node("n1").label("kubernetes.io/hostname", "n1"));
   add(replica("web", "v1").spread(1, "kubernetes/hostname", "app=web"));
   EXPECT_THAT(textsOf(explainPod("web")).front(),
               HasSubstr("kubernetes/hostname to kubernetes.io/hostname"));
 }
 
-// zimmertr/Kubernetes-Manifests#498: nodes with taints count in the spread.
+// In zimmertr/Kubernetes-Manifests#498, tainted nodes count as topology domains.
 TEST_F(Questions, WhyTaintedNodesCountInTheSpread) {
   add(node("n1").zone("a"));
   add(node("control-plane").zone("b").taint("node-role.kubernetes.io/control-plane", ""));
@@ -172,7 +175,7 @@ TEST_F(Questions, WhyTaintedNodesCountInTheSpread) {
                                             HasSubstr("b has 0, but only nodes with taints"))))));
 }
 
-// crane-scheduler#5: pending without a single event.
+// In crane-scheduler#5, a pod is pending and has no events.
 TEST_F(Questions, WhetherASchedulerOfThatNameRuns) {
   add(node("n1"));
   add(makePod("placed").node("n1"));
@@ -267,16 +270,17 @@ TEST_F(Questions, WhichScoreMadeThisNodeWin) {
   EXPECT_EQ(found.ranking[0].node, "n2");
 }
 
-// docs/reference/scores.md names the terms.
-TEST_F(Questions, WhichTermsOfPackingMadeTheCost) {
+// docs/reference/scores.md describes the terms of the cost.
+TEST_F(Questions, WhichTermsMakeUpPackingsCostOfANode) {
   const std::string lead = "The cost of n1 for Packing (lower is better): ";
   add(node("n1"));
   add(makePod("web").cpu("1").memory("4Gi").node("n1"));
   EXPECT_THAT(explainPod("web").notes, ElementsAre(::testing::StartsWith(lead + "opening ")));
-  // A full node gets -200, and the other pod fills a quarter of it.
+  // A full node would get -200, and the other pod fills a quarter of this node.
   add(makePod("other").cpu("1").memory("4Gi").node("n1"));
   EXPECT_THAT(explainPod("web").notes, ElementsAre(lead + "fullness -50"));
-  // Pods without a controller are pinned. One of the two others is not. Two pods add -59.
+  // Pods without a controller are pinned, so `web` is pinned and `replica` is not. The two other
+  // pods add -59 to the -100 of a half-full node.
   add(makePod("replica").cpu("1").memory("4Gi").owner("ReplicaSet", "shop").node("n1"));
   EXPECT_THAT(explainPod("web").notes, ElementsAre(lead + "fullness -159, pinning 325"));
 }
@@ -291,7 +295,7 @@ TEST_F(Questions, WhyAPodWithANodeIsPending) {
   EXPECT_THAT(found.notes, Contains(HasSubstr("kubectl describe pod web -n default")));
 }
 
-TEST_F(Questions, NominatedPodsKeepTheirPartOfANode) {
+TEST_F(Questions, NominatedPodsReduceTheFreeCapacityOfANode) {
   add(node("n1"));
   add(makePod("urgent").cpu("3").priority(10).nominated("n1"));
   add(makePod("web").cpu("2"));
@@ -300,8 +304,9 @@ TEST_F(Questions, NominatedPodsKeepTheirPartOfANode) {
             "default/web asks for 2 cpu, and at most 1 is free on a node (n1)");
 }
 
-// A copy of the filters' rules would know neither of these settings.
-TEST_F(Questions, FactsFollowTheProfile) {
+// These two settings show that `explain` runs the profile's real filters, and not a copy of their
+// rules.
+TEST_F(Questions, TheExplanationFollowsThePluginArgumentsOfTheProfile) {
   add(node("n1").zone("a"));
   add(node("n2").zone("b").taint("dedicated", "db"));
   add(replica("web-1", "v1").node("n1"));
@@ -353,7 +358,7 @@ TEST_F(Questions, NoFreeResourcesAreCountedIfNoNodeWasTried) {
   EXPECT_THAT(explainPod("db").sentence, ::testing::EndsWith("\"missing\" not found"));
 }
 
-// docs/reference/explain.md promises them.
+// docs/reference/explain.md documents these fields, so they must stay.
 TEST_F(Questions, JsonKeepsItsFields) {
   add(node("n1"));
   add(makePod("placed").cpu("3").node("n1"));

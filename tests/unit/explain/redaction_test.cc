@@ -1,4 +1,5 @@
-// What the scheduler tells users who may not read everything, and how the answer travels.
+// Tests that explanations hide the names that a user may not list, and survive a round trip through
+// JSON.
 #include "explain/redaction.h"
 
 #include "explain/explanation_json.h"
@@ -46,13 +47,13 @@ TEST_F(Redaction, NamesOnlyWhatTheUserMayList) {
                                          HasSubstr("add a toleration for gpu:NoSchedule")));
 }
 
-TEST_F(Redaction, APodNamesItsOwnNode) {
+TEST_F(Redaction, ThePodsOwnNodeIsNeverHidden) {
   EXPECT_THAT(jsonFor("sibling", {}),
               AllOf(HasSubstr("runs on secret-b"), Not(HasSubstr("secret-a")),
                     Not(HasSubstr("secret-small"))));
 }
 
-TEST_F(Redaction, AnAnswerIsReadBackWhole) {
+TEST_F(Redaction, AnExplanationSurvivesARoundTripThroughJson) {
   for (const char* pod : {"mine", "sibling"}) {
     const std::string json = jsonFor(pod, {true, true, true});
     const auto read = explain::explanationFromJson(json);

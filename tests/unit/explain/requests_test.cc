@@ -1,4 +1,4 @@
-// Lowered requests, and the commands that carry them to the pod.
+// Tests proposals that lower a pod's requests, and the commands that apply them.
 #include "unit/explain/explain_harness.h"
 
 namespace stowage::testing {
@@ -23,7 +23,7 @@ class Requests : public ExplainTest {
   }
 };
 
-TEST_F(Requests, OnlyTheInitContainersThatAreTooLargeGive) {
+TEST_F(Requests, LowersOnlyTheInitContainersThatAreTooLarge) {
   const explain::Step one = stepsFor(web().cpu("500m").initContainer("migrate").cpu("8")).at(0);
   EXPECT_EQ(one.text, "lower the cpu request of init container migrate from 8 to 4");
   EXPECT_EQ(one.command,
@@ -35,18 +35,18 @@ TEST_F(Requests, OnlyTheInitContainersThatAreTooLargeGive) {
             "to 4");
 }
 
-TEST_F(Requests, AnInitContainerRunsBesideTheSidecarsBeforeIt) {
+TEST_F(Requests, AnInitContainerMustFitBesideTheSidecarsBeforeIt) {
   PodBuilder pod = web().cpu("1").sidecar("proxy").cpu("1").initContainer("migrate").cpu("8");
   EXPECT_EQ(stepsFor(pod.sidecar("late").cpu("1")).at(0).text,
             "lower the cpu request of init container migrate from 8 to 3");
 }
 
-TEST_F(Requests, ASidecarThatIsTooLargeGivesAlone) {
+TEST_F(Requests, LowersOnlyTheSidecarIfItAloneIsTooLarge) {
   EXPECT_EQ(stepsFor(web().cpu("500m").sidecar("proxy").cpu("8")).at(0).text,
             "lower the cpu request of sidecar container proxy from 8 to 3500m");
 }
 
-TEST_F(Requests, LargeContainersShareTheRoom) {
+TEST_F(Requests, LowersSeveralLargeContainersEqually) {
   EXPECT_EQ(stepsFor(web().cpu("4").container("b").cpu("4").container("c").cpu("1")).at(0).text,
             "lower the cpu request of container main from 4 to 1500m and of container b from 4 to "
             "1500m");

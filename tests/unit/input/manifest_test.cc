@@ -1,4 +1,5 @@
-// What the cluster fills in when a manifest is applied, and what the notes say.
+// Tests that reading a manifest adds what admission and controllers would add, and which notes it
+// produces.
 #include "input/manifests/manifest.h"
 
 #include <fmt/format.h>
@@ -60,7 +61,7 @@ std::string apart(const std::string& term) {
          term + "}]}}";
 }
 
-// Two nodes of 4 cpu.
+// The cluster has two nodes with 4 CPUs each.
 class Applied : public ::testing::Test {
  protected:
   Applied() {
@@ -137,7 +138,7 @@ TEST_F(Applied, ASparkApplicationHasItsExecutorsWithTheirSizes) {
               HasSubstr("is not a valid value for spark.executor.memory"));
 }
 
-TEST_F(Applied, HooksThatNoInstallCreatesAreLeftOut) {
+TEST_F(Applied, HelmHooksThatAnInstallDoesNotRunAreIgnored) {
   const auto hook = [](const std::string& name) {
     return object("v1 Pod", name + ", annotations: {helm.sh/hook: " + name + "}",
                   "spec: {" + containers() + "}");
@@ -215,7 +216,7 @@ TEST_F(Applied, APriorityClassCanForbidPreemption) {
   EXPECT_EQ(preempted("Never"), 0U);
 }
 
-TEST_F(Applied, RulesSeeTheLabelsThatControllersAdd) {
+TEST_F(Applied, AffinityRulesSeeTheLabelsThatControllersAdd) {
   EXPECT_EQ(ask(object("batch/v1 Job", "j",
                        "spec: {parallelism: 4, " +
                            templateOf(apart("labelSelector: {matchLabels: {job-name: j}}")) + "}"))
@@ -326,7 +327,7 @@ TEST_F(Applied, AQuotaGetsANoteInItsNamespace) {
   EXPECT_THAT(manifest.notes, ElementsAre(HasSubstr("ResourceQuota default/q may refuse")));
 }
 
-TEST_F(Applied, WorkloadsOfOneNameHaveTheirOwnPods) {
+TEST_F(Applied, WorkloadsOfDifferentKindsMayShareAName) {
   const planning::Fit found =
       ask(deployment(1) + object("batch/v1 Job", "web", "spec: {" + templateOf() + "}") +
           object("v1 ReplicationController", "web", "spec: {replicas: 2, " + templateOf() + "}"));
@@ -338,7 +339,7 @@ TEST_F(Applied, WorkloadsOfOneNameHaveTheirOwnPods) {
   EXPECT_THAT(manifest.notes, ElementsAre(HasSubstr("the last one counts")));
 }
 
-TEST_F(Applied, AManifestThatRunsAlreadyKeepsItsRoom) {
+TEST_F(Applied, AManifestReplacesItsOwnRunningPods) {
   for (const std::string node : {"n1", "n2"}) {
     runs("small-" + node, node, "1", "small");
     runs("large-" + node, node, "3", "large");
@@ -355,7 +356,7 @@ TEST_F(Applied, AManifestThatRunsAlreadyKeepsItsRoom) {
             2U);
 }
 
-TEST_F(Applied, CopiesAreCountedOneAfterAnother) {
+TEST_F(Applied, CountedCopiesDoNotPreemptEachOther) {
   const planning::Fit found =
       ask(deployment(1) +
           deployment(1, "priorityClassName: system-node-critical, " + containers(), "api"));
@@ -389,7 +390,7 @@ TEST_F(Applied, EveryKindThatMayMakePodsIsNamed) {
   EXPECT_THAT(refusal(others), named);
 }
 
-TEST_F(Applied, TheLimitsHoldForTheWholeManifest) {
+TEST_F(Applied, SizeLimitsApplyToTheWholeManifest) {
   EXPECT_THAT(refusal(deployment(2) + deployment(149'999, containers(), "api")),
               HasSubstr("150001 pods are too many"));
   std::string many;
@@ -430,7 +431,7 @@ TEST_F(ManifestFolder, IsReadAsByKubectl) {
   EXPECT_THAT(deep.notes, IsEmpty());
 }
 
-TEST_F(ManifestFolder, OfKustomizeOrHelmIsRefusedWithWhatToPipe) {
+TEST_F(ManifestFolder, AKustomizationOrHelmChartIsRefusedWithTheCommandToRun) {
   write("base/kustomization.yaml", "resources: [a.yaml]\n");
   EXPECT_THAT(refusal(folder / "base"),
               HasSubstr("kubectl kustomize " + (folder / "base").string() + " |"));

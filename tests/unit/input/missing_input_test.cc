@@ -1,4 +1,4 @@
-// What saved clusters lack, and what follows from it.
+// Tests how gaps in a saved cluster are detected, and how they affect the answer.
 #include "input/missing_input.h"
 
 #include <fmt/format.h>
@@ -37,7 +37,8 @@ std::string savedPod(std::string_view ns, std::string_view spec = R"("nodeName":
                      meta, spec);
 }
 
-// One node, one pod, and no budgets, with these files beside or in place of them.
+// Reads a saved cluster with one node, one pod and no PodDisruptionBudgets. `files` adds files or
+// replaces these.
 snapshot::Snapshot savedCluster(SavedFiles files) {
   files.try_emplace("nodes.json", savedList("Node", R"({"metadata":{"name":"n1"}})"));
   files.try_emplace("pods.json", savedPod("shop"));
@@ -59,8 +60,8 @@ std::vector<snapshot::MissingInput> gapsOf(const SavedFiles& files) {
                Field(&snapshot::MissingInput::message, HasSubstr(says)));
 }
 
-// As `cluster-info dump` writes it, in one file or in folders. Namespaces kube-* but kube-system
-// have no pods.
+// Returns the output of `kubectl cluster-info dump`, in one file or in folders. The kube-*
+// namespaces have no pods, except for kube-system.
 SavedFiles dumpOfNamespaces(const std::vector<std::string>& namespaces, bool folders) {
   SavedFiles files = {{"pods.json", "# none\n"}};
   for (const std::string& ns : namespaces) {
@@ -72,16 +73,16 @@ SavedFiles dumpOfNamespaces(const std::vector<std::string>& namespaces, bool fol
   return files;
 }
 
-TEST(MissingInput, ACompleteClusterHasNone) { EXPECT_THAT(gapsOf({}), IsEmpty()); }
+TEST(MissingInput, NothingIsMissingFromACompleteCluster) { EXPECT_THAT(gapsOf({}), IsEmpty()); }
 
-TEST(MissingInput, AFullSaveWithoutBudgetsLacksNone) {
+TEST(MissingInput, BudgetsDoNotCountAsMissingIfAllKindsWereSaved) {
   EXPECT_THAT(gapsOf({{"budgets.json", savedList("Service")}}),
               ElementsAre(isGap(GapEffect::kNote, "Budgets")));
   EXPECT_THAT(gapsOf({{"budgets.json", R"({"kind":"CSINode","metadata":{"name":"n1"}})"}}),
               IsEmpty());
 }
 
-TEST(MissingInput, PodsOfAnAnonymisedDumpStayApartAlthoughTheyHaveOneUid) {
+TEST(MissingInput, PodsOfAnAnonymisedDumpStayDistinctDespiteEqualUids) {
   const auto pod = [](const char* name) {
     return savedPod("shop", R"("nodeName":"n1")", fmt::format(R"("name":"{}","uid":"x")", name));
   };
@@ -91,7 +92,7 @@ TEST(MissingInput, PodsOfAnAnonymisedDumpStayApartAlthoughTheyHaveOneUid) {
   EXPECT_NE(pods[0]->meta.uid.view(), pods[1]->meta.uid.view());
 }
 
-TEST(MissingInput, ControllersStayApartWithoutUidsOfTheirOwn) {
+TEST(MissingInput, ControllersStayDistinctIfTheirUidsAreEmptyOrEqual) {
   for (const char* uid : {"", "x"}) {
     const auto pod = [&](const char* name, const char* owner) {
       return savedPod("shop", R"("nodeName":"n1")",
@@ -108,7 +109,7 @@ TEST(MissingInput, ControllersStayApartWithoutUidsOfTheirOwn) {
   }
 }
 
-TEST(MissingInput, NodesAloneGiveOneLineAndNoAnswer) {
+TEST(MissingInput, ADumpWithoutPodsReportsOneGapAndGivesNoAnswer) {
   const auto gaps = gapsOf({{"pods.json", savedList("Pod")}, {"budgets.json", "{}"}});
   ASSERT_THAT(gaps, ElementsAre(isGap(GapEffect::kNoAnswer, "no pods")));
   EXPECT_THAT(gaps[0].command, AllOf(HasSubstr("kubectl get nodes,pods,"), HasSubstr("replicasets"),
@@ -156,7 +157,7 @@ TEST(MissingInput, OtherObjectsShowThatPodsAreMissing) {
               ElementsAre(isGap(GapEffect::kNoAnswer, "Insights archive")));
 }
 
-TEST(MissingInput, ObjectsOfOneNamespaceWereSavedWithoutAllNamespaces) {
+TEST(MissingInput, DetectsADumpThatWasSavedWithoutAllNamespaces) {
   const auto named = [](const std::string& name) {
     return R"({"metadata":{"name":")" + name + "\"}}";
   };
@@ -173,17 +174,17 @@ TEST(MissingInput, ObjectsOfOneNamespaceWereSavedWithoutAllNamespaces) {
   EXPECT_THAT(gapsOf({{"pods.json", savedPod("kube-system")}}), withheld);
 }
 
-TEST(MissingInput, TheOutputOfDescribeIsNamed) {
+TEST(MissingInput, DetectsTheOutputOfKubectlDescribe) {
   EXPECT_THAT(gapsOf({{"bank/pods.yaml", "Name:         p\nLabels:  a=b\n              c: d\n"}}),
               ElementsAre(isGap(GapEffect::kNoAnswer, "kubectl describe")));
 }
 
-TEST(MissingInput, APodThatNamesNoSchedulerIsOfTheDefaultOne) {
+TEST(MissingInput, APodWithoutASchedulerNameGetsTheDefaultScheduler) {
   EXPECT_EQ(savedCluster({}).objects.all<kubeapi::Pod>().front()->spec.scheduler_name,
             "default-scheduler");
 }
 
-TEST(MissingInput, ABrokenFileCountsByWhatItHolds) {
+TEST(MissingInput, ABrokenFileBlocksTheAnswerOnlyIfItHoldsEssentialObjects) {
   const SavedFiles vital = {{"bank/pods.json", ""},
                             {"pod-disruption-budgets/bank.json", "{"},
                             {"pods-errors.json", R"({"bank": "forbidden"})"},
@@ -235,7 +236,7 @@ TEST(MissingInput, OneNoteNamesTheReferencesThatWereNotRead) {
                                                isGap(GapEffect::kNote, "1 waiting pod"),
                                                isGap(GapEffect::kNote, "StatefulSets of 1 pod"),
                                                isGap(GapEffect::kNote, "PodDisruptionBudgets"))));
-  // As older support bundles have them: without kinds.
+  // Older support bundles store objects without their kinds.
   files.erase("budgets.json");
   files["statefulsets/shop.json"] = R"([{"metadata":{"name":"db","namespace":"shop"}}])";
   files["pvcs/shop.json"] =

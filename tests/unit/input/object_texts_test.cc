@@ -1,4 +1,4 @@
-// The forms in which objects stand in texts, files and folders, and the limits.
+// Tests the formats in which objects are read from texts, files and folders, and the size limits.
 #include "input/read/object_texts.h"
 
 #include <gmock/gmock.h>
@@ -24,7 +24,7 @@ using ::testing::SizeIs;
 
 struct FoundObjects {
   std::string error;
-  std::vector<std::string> names;  // "v1 Pod a"
+  std::vector<std::string> names;  // Each has the form "v1 Pod a".
   std::vector<std::string> json;
   std::vector<std::size_t> lines;
 };
@@ -122,11 +122,11 @@ TEST(ObjectTexts, FindsTheSameObjectsInEveryForm) {
               ElementsAre(3, 16));
 }
 
-TEST(ObjectTexts, KeepsAKindThatOnlySoundsLikeAList) {
+TEST(ObjectTexts, DoesNotTreatEveryKindThatEndsInListAsAList) {
   EXPECT_THAT(objectsOfText("kind: AccessList\nspec: {}\n").names, ElementsAre(" AccessList "));
 }
 
-TEST(ObjectTexts, DecodesSurrogatePairsWhereverTheyStand) {
+TEST(ObjectTexts, DecodesSurrogatePairsAtAnyOffset) {
   const std::string faces = timesOver(std::string_view("\x3d\xd8\x00\xde", 4), 70'000);
   for (const char* start : {R"({"a":")", R"({"ab":")"}) {
     EXPECT_THAT(objectsOfText("\xff\xfe" + widened(start) + faces + widened("\"}")).json,
@@ -134,7 +134,7 @@ TEST(ObjectTexts, DecodesSurrogatePairsWhereverTheyStand) {
   }
 }
 
-// The results are those of kubectl.
+// The expected values are what kubectl produces.
 TEST(ObjectTexts, MergesAndTypesValuesAsKubectlDoes) {
   const std::string anchors = "a: &a {x: 1, v: 1}\nb: &b {x: 2, z: 2}\nc: ";
   const std::vector<std::pair<std::string, std::string>> table = {

@@ -1,4 +1,4 @@
-// Price lists as spreadsheets save them.
+// Tests for reading price lists in the CSV formats that spreadsheets save.
 #include "input/price_list.h"
 
 #include <gmock/gmock.h>
@@ -10,7 +10,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-TEST(PriceList, ReadsEachSpellingOfOneLine) {
+TEST(PriceList, ReadsTheSamePriceFromEveryCsvDialect) {
   for (const char* text : {
            "instanceType,price\nm5.large,1.204\n",
            "Prices of May\r\n\r\n Instance Type ;Price (EUR/h);;\r\nM5.Large;1,2040;;\r\nTotal;1,2",
@@ -81,7 +81,7 @@ TEST(PriceList, NamesTheLineOfWhatIsAmbiguousOrWrong) {
   }
 }
 
-TEST(Csv, AFieldIsReadAsItWasWrittenAndIsNoFormula) {
+TEST(Csv, FieldsSurviveARoundTripAndFormulasAreEscaped) {
   EXPECT_EQ(csvField("=A1"), "'=A1");
   for (const char* text : {"=A1", "8 cpu, 32 GiB", "a\"b"}) {
     const std::string line = csvField(text);

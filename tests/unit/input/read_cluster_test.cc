@@ -1,4 +1,4 @@
-// What people save of `kubectl get`, and how they save it.
+// Tests for reading the saved output of `kubectl get` in its various formats and encodings.
 #include "input/read_cluster.h"
 
 #include <gmock/gmock.h>
@@ -18,7 +18,7 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Pair;
 
-// As kubectl writes a List.
+// This List has the layout that kubectl writes.
 constexpr std::string_view kJson = R"({
     "apiVersion": "v1",
     "items": [
@@ -98,7 +98,7 @@ std::string inUtf16(std::string_view utf8) {
     const auto c = static_cast<unsigned char>(utf8[i]);
     if (c < 0x80) {
       out += {static_cast<char>(c), '\0'};
-    } else {  // two bytes: the only other letter here is ä
+    } else {  // The only non-ASCII letter here is ä, which has two bytes.
       const auto low = static_cast<unsigned char>(utf8[++i]);
       out += {static_cast<char>((c & 3) << 6 | (low & 63)), '\0'};
     }
@@ -188,13 +188,13 @@ TEST(ReadCluster, GivesManifestsWhatTheApiServerWouldAdd) {
   EXPECT_EQ(pod->meta.uid, "default/p");
 }
 
-TEST(ReadCluster, TheLaterObjectOfANameReplacesTheEarlierOne) {
+TEST(ReadCluster, ALaterObjectReplacesAnEarlierOneWithTheSameName) {
   const std::string json(kJson);
   const Read twice = read(json + json);
   EXPECT_EQ(twice.objects.all<kubeapi::Pod>().size(), 1U);
 }
 
-TEST(ReadCluster, NamesTheLineThatIsNotKubectls) {
+TEST(ReadCluster, NamesTheLineThatIsNotKubectlOutput) {
   const std::string json(kJson);
   const std::string yaml(kYaml);
   const std::vector<std::pair<std::string, std::string>> table = {
@@ -272,7 +272,7 @@ TEST(ReadCluster, ReportsABrokenObjectAndTakesTheOthers) {
   EXPECT_THAT(some.report.problems, ElementsAre(HasSubstr("all.txt:2: Pod: spec")));
 }
 
-TEST(ReadCluster, HandsOtherKindsToWhoeverWantsThem) {
+TEST(ReadCluster, PassesUnknownKindsToTheCallback) {
   snapshot::ClusterObjects objects;
   std::vector<std::string> seen;
   ClusterReader reader(objects, [&](const ObjectText& object) {
@@ -284,7 +284,7 @@ TEST(ReadCluster, HandsOtherKindsToWhoeverWantsThem) {
   EXPECT_THAT(reader.report().ignored, IsEmpty());
 }
 
-TEST(ReadCluster, ReadsFilesLargerThanItsWindow) {
+TEST(ReadCluster, ReadsFilesLargerThanItsBuffer) {
   const std::filesystem::path folder =
       std::filesystem::path(::testing::TempDir()) / "read_cluster_test";
   std::filesystem::remove_all(folder);

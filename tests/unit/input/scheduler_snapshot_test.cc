@@ -1,4 +1,5 @@
-// A scheduler with a past, its snapshot as a file, and a simulation of that file.
+// Tests that a simulation of a scheduler's saved snapshot makes the same decisions as the
+// scheduler.
 #include "input/scheduler_snapshot.h"
 
 #include <gmock/gmock.h>
@@ -38,7 +39,8 @@ class LiveScheduler {
  public:
   LiveScheduler(const char* policy, std::uint64_t seed) : live(optionsWith(policy)), rng_(seed) {}
 
-  // Nodes have come and gone, pods have arrived, left and failed, one waits, the last are assumed.
+  // Gives the scheduler a history. Nodes and pods are added and removed, one pod fails, one stays
+  // pending, and the last pods are assumed but not yet bound.
   void livePast() {
     for (int i = 0; i < 40; ++i) addNode(i);
     for (int i = 0; i < 40; i += 7)
@@ -93,7 +95,7 @@ class LiveScheduler {
   int pods_ = 0;
 };
 
-// How many of the next pods the simulation places elsewhere than the scheduler.
+// Counts how many of the next pods get another node in the simulation than in the scheduler.
 int differences(LiveScheduler& scheduler, const snapshot::Snapshot& snapshot) {
   simulation::VirtualCluster simulated(snapshot.objects, simulation::optionsFor(snapshot, nullptr));
   simulated.schedule();
@@ -117,7 +119,7 @@ TEST(SchedulerSnapshot, ASimulationOfItDecidesAsTheSchedulerDoes) {
   }
 }
 
-TEST(SchedulerSnapshot, ObjectsAloneWouldNotDo) {
+TEST(SchedulerSnapshot, DecisionsDifferWithoutTheRememberedArrivalsOrFailures) {
   for (const bool without_arrivals : {true, false}) {
     int differing = 0;
     for (std::uint64_t seed = 1; seed <= 3; ++seed) {
@@ -131,7 +133,7 @@ TEST(SchedulerSnapshot, ObjectsAloneWouldNotDo) {
   }
 }
 
-TEST(SchedulerSnapshot, KeepsWhatAbsentPodsNeed) {
+TEST(SchedulerSnapshot, KeepsStatefulSetTemplatesAndDepartedPods) {
   snapshot::Snapshot written;
   kubeapi::StatefulSet set;
   set.meta.ns = "default";
@@ -170,7 +172,7 @@ TEST(SchedulerSnapshot, KeepsBothVersionsOfAServerThatEmulatesOne) {
   }
 }
 
-TEST(SchedulerSnapshot, KeepsWhatLimitsTheAvoidanceOfNodes) {
+TEST(SchedulerSnapshot, KeepsFailureRecordsAndAvoidedNodes) {
   snapshot::Snapshot written;
   auto& saved = written.memory.failures.emplace_back();
   saved.workload.ns = "shop";
@@ -202,7 +204,7 @@ TEST(SchedulerSnapshot, HasWaitingPodsOfOtherSchedulersButNoNodeThatOnlyTheInfor
   EXPECT_NE(snapshot.objects.find<kubeapi::Pod>("default", "foreign"), nullptr);
 }
 
-TEST(SchedulerSnapshot, ABrokenStateIsRefusedByTheNameOfItsField) {
+TEST(SchedulerSnapshot, AnInvalidStateIsRefusedWithTheNameOfTheField) {
   const auto errorOf = [](const std::string& members) {
     snapshot::Snapshot snapshot;
     return readSchedulerState(R"({"emulatedVersion":"1.37",)" + members + "}", snapshot).message();

@@ -1,4 +1,4 @@
-// What `kubectl stowage check` asks of the API server.
+// Tests what `kubectl stowage check` reads from the API server.
 #include "cmd/kubectl-stowage/check/check_reader.h"
 
 #include <gmock/gmock.h>
@@ -98,7 +98,8 @@ TEST(CheckReaderTest, ReviewsThePermissionsThatTheConfigurationNeeds) {
   EXPECT_THAT(report("hotNodes: ["), HasSubstr("may refuse its configuration"));
 }
 
-// The report on a scheduler with this configuration, whose reviews that contain `refused` fail.
+// Returns the report for a scheduler with these configuration fields. Access reviews that contain
+// the text `refused` are denied.
 std::string reportWithout(const std::string& refused, const std::string& fields) {
   testing::ScriptedApiClient api;
   api.otherwise([&](const testing::AskedCall& call,
@@ -110,7 +111,7 @@ std::string reportWithout(const std::string& refused, const std::string& fields)
   return check::checkText(check::checkCluster(CheckReader(api).read({}), {}));
 }
 
-TEST(CheckReaderTest, SaysWhatMissingControllersCost) {
+TEST(CheckReaderTest, ReportsTheEffectOfMissingPermissionsForControllers) {
   const std::string apps = R"("group":"apps")";
   const std::string enabled = reportWithout(apps, "rebalancing: {mode: Enabled}");
   EXPECT_THAT(enabled, HasSubstr("wrong  stowage-system/stowage-scheduler may not list "
@@ -124,7 +125,7 @@ TEST(CheckReaderTest, SaysWhatMissingControllersCost) {
   EXPECT_THAT(reportWithout(apps, ""), ::testing::Not(HasSubstr("rebalancing")));
 }
 
-TEST(CheckReaderTest, ReviewsTheHistoryBesideTheLease) {
+TEST(CheckReaderTest, ChecksAccessToTheHistoryConfigMapInTheLeasesNamespace) {
   EXPECT_THAT(reportWithout(R"("name":"stowage-scheduler-rebalancer","namespace":"stowage-system")",
                             "rebalancing: {mode: Enabled}"),
               ::testing::ContainsRegex("wrong .* may not create the ConfigMap stowage-system/"
@@ -153,7 +154,7 @@ TEST(CheckReaderTest, ReportsPodsThatAreMissingAfterMoves) {
                         "the rebalancer has stopped"));
 }
 
-TEST(CheckReaderTest, WarnsOfAPaceThatDoesNotAwaitReadiness) {
+TEST(CheckReaderTest, WarnsIfMinPodAgeIsTooShortToProveReadiness) {
   const auto warning = HasSubstr("a replacement must stay ready for only");
   const auto report = [](const std::string& fields) {
     return reportWithout("nothing", "rebalancing: {" + fields + "}");
@@ -206,7 +207,7 @@ TEST(InstalledSchedulerTest, IsReadyOnlyWithAReadyReplica) {
   EXPECT_FALSE(ready());
 }
 
-TEST(ClusterInputTest, NamesAllPermissionsThatItCannotDoWithout) {
+TEST(ClusterInputTest, NamesAllRequiredPermissionsIfAListIsForbidden) {
   testing::ScriptedApiClient api;
   api.fail(testing::apiError(403, "Forbidden", "not for you"));
   base::ManualClock clock;
@@ -230,7 +231,7 @@ TEST(CheckReaderTest, CommandsFollowTheVersionThatTheServerEmulates) {
   EXPECT_TRUE(snapshot->features.counts_image_volumes) << "no gate guards it";
 }
 
-TEST(ClusterInputTest, SaysWhatTheServerRefusesAndTriesTheOwnNamespace) {
+TEST(ClusterInputTest, ReportsForbiddenListsAndFallsBackToTheUsersNamespace) {
   testing::ScriptedApiClient api;
   api.otherwise([](const testing::AskedCall& call,
                    const std::stop_token&) -> testing::ScriptedApiClient::Answer {
@@ -264,7 +265,7 @@ TEST(ClusterInputTest, SaysWhatTheServerRefusesAndTriesTheOwnNamespace) {
             "outside namespace shop");
 }
 
-TEST(ClusterInputTest, MissesOptionalResourcesOnlyIfTheyAreForbiddenAndUsed) {
+TEST(ClusterInputTest, ReportsOptionalResourcesOnlyIfTheyAreForbiddenAndUsed) {
   const auto missing = [](int status, const std::string& group) {
     testing::ScriptedApiClient api;
     api.otherwise([&](const testing::AskedCall& call,
@@ -317,7 +318,7 @@ TEST(CheckReaderTest, PermissionsForResourceClaimsAreOptional) {
       << "one note for each value is enough";
 }
 
-TEST(CheckReaderTest, FindsBetaPoliciesAndMissesABindingOnlyIfItMayListThem) {
+TEST(CheckReaderTest, FindsBetaPoliciesAndReportsNoBindingOnlyIfItMayListThem) {
   for (const bool may_list : {true, false}) {
     testing::ScriptedApiClient api;
     api.otherwise([may_list](const testing::AskedCall& call,

@@ -1,4 +1,4 @@
-// Printed commands act on the cluster that was asked about.
+// Tests that printed commands get the flags that select the same cluster as the user's command.
 #include "cmd/kubectl-stowage/cluster_flags.h"
 
 #include <gmock/gmock.h>

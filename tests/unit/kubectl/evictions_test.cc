@@ -1,4 +1,5 @@
-// What `check` and `rebalance` say about the eviction webhook and other programs that evict pods.
+// Tests what `check` and `rebalance` report about the eviction webhook and other programs that
+// evict pods.
 #include <gmock/gmock.h>
 
 #include <map>
@@ -25,7 +26,8 @@ using ::testing::IsEmpty;
 using ::testing::Not;
 using ::testing::StartsWith;
 
-// It answers by the last segment of the path, and with 404 if it has no such answer.
+// This fake API server looks up its response by the last segment of the path, and otherwise returns
+// 404.
 struct WebhookApiServer final : k8sclient::ApiClient {
   k8sclient::ApiResult<std::string> call(k8sclient::Method, const std::string& path,
                                          std::string_view body, std::string_view,
@@ -50,8 +52,8 @@ struct WebhookApiServer final : k8sclient::ApiClient {
 
   std::map<std::string, std::string> answers;
   std::string warning{drains::kSelfTestPassed};
-  std::string forbidden = "nothing";  // the end of the paths that the user may not call
-  std::string refused = "nothing";    // a part of the reviews that the scheduler fails
+  std::string forbidden = "nothing";  // Requests whose path ends with this get a 403.
+  std::string refused = "nothing";    // Access reviews that contain this text are denied.
 };
 
 // The scheduler starts with a working webhook.
@@ -139,7 +141,7 @@ status: {conditions: [{type: Ready, status: "True"}]}
   snapshot::Snapshot cluster;
 };
 
-TEST_F(Evictions, OnlyTheWarningOfTheWebhookPassesTheTest) {
+TEST_F(Evictions, TheSelfTestPassesOnlyWithTheWebhooksOwnWarning) {
   EXPECT_EQ(report(), "good   the eviction webhook works\n");
   api.warning = "another webhook was here";
   EXPECT_THAT(report(), AllOf(StartsWith("wrong"), HasSubstr("default did not reach it")));
@@ -147,7 +149,7 @@ TEST_F(Evictions, OnlyTheWarningOfTheWebhookPassesTheTest) {
   EXPECT_THAT(report(), AllOf(StartsWith("wrong"), HasSubstr("fails: it has no cache")));
 }
 
-TEST_F(Evictions, TheTestNeedsANamespaceThatHasOptedIn) {
+TEST_F(Evictions, TheSelfTestNeedsANamespaceThatHasOptedIn) {
   api.forbidden = "default/pods/stowage-webhook-self-test/eviction";
   optIn("shop");
   EXPECT_THAT(report(), StartsWith("good"));
@@ -173,7 +175,7 @@ TEST_F(Evictions, AUserWhoMayNotEvictGetsTheLastReportOfTheLeader) {
   EXPECT_EQ(report(), "");
 }
 
-TEST_F(Evictions, TheSchedulerAndTheConfigurationMustAgree) {
+TEST_F(Evictions, TheSchedulersSettingsAndTheWebhookConfigurationMustAgree) {
   api.warning = "";
   install("");
   EXPECT_THAT(report(), AllOf(HasSubstr("startFirst is off"), Not(HasSubstr("firewalls"))));
@@ -185,7 +187,7 @@ TEST_F(Evictions, TheSchedulerAndTheConfigurationMustAgree) {
   EXPECT_THAT(report(), HasSubstr("home/one has no ValidatingWebhookConfiguration"));
 }
 
-TEST_F(Evictions, AWebhookThatAnswersIsGoodEvenIfItsPartsAreHidden) {
+TEST_F(Evictions, AWorkingWebhookPassesEvenIfItsObjectsCannotBeRead) {
   api.forbidden = "/validatingwebhookconfigurations";
   EXPECT_THAT(report(), StartsWith("good"));
   api.forbidden = "nothing";
@@ -193,7 +195,7 @@ TEST_F(Evictions, AWebhookThatAnswersIsGoodEvenIfItsPartsAreHidden) {
   EXPECT_THAT(report(), StartsWith("good"));
 }
 
-TEST_F(Evictions, TheLastCertificateOfTheBundleCounts) {
+TEST_F(Evictions, TheCertificateThatExpiresLastDecidesForTheBundle) {
   setBundle(certificateFor(days(365)) + certificateFor(days(-1)));
   EXPECT_THAT(report(), StartsWith("good"));
   setBundle(certificateFor(days(10)));
@@ -236,7 +238,7 @@ TEST_F(Evictions, KarpenterMovesPodsUnlessItsPoolForbidsThat) {
   }
 }
 
-TEST_F(Evictions, KarpenterShouldConsolidateWithTheWebhook) {
+TEST_F(Evictions, RecommendsKarpentersConsolidationTogetherWithTheWebhook) {
   setNodePool(R"({"disruption": {"consolidationPolicy": "WhenEmpty"}})");
   EXPECT_THAT(report("karpenter-consolidation"),
               AllOf(HasSubstr("kubectl patch nodepool main"), Not(HasSubstr("webhook"))));
@@ -250,13 +252,13 @@ TEST_F(Evictions, KarpenterShouldConsolidateWithTheWebhook) {
   EXPECT_THAT(report(), HasSubstr("scheduler.evictionWebhook.enabled=true"));
 }
 
-TEST_F(Evictions, AStablePoolKeepsItsPolicy) {
+TEST_F(Evictions, RecommendsNoConsolidationForAPoolWithAStableTaint) {
   setNodePool(R"({"disruption": {"consolidationPolicy": "WhenEmpty"},
       "template": {"spec": {"taints": [{"key": "example.com/stable", "effect": "NoSchedule"}]}}})");
   EXPECT_EQ(report("karpenter-consolidation"), "");
 }
 
-TEST_F(Evictions, ClusterAutoscalerShowsByItsStatusOrItsPod) {
+TEST_F(Evictions, ClusterAutoscalerIsDetectedByItsStatusOrItsPod) {
   install("rebalancing: {mode: Enabled}");
   for (const days age : {days(1), days(0)}) {
     api.answers["cluster-autoscaler-status"] =
@@ -274,7 +276,7 @@ TEST_F(Evictions, ClusterAutoscalerShowsByItsStatusOrItsPod) {
   EXPECT_THAT(report("pod-movers"), HasSubstr("and Cluster Autoscaler both move pods"));
 }
 
-TEST_F(Evictions, TheDeschedulerRunsAsAPodOrACronJob) {
+TEST_F(Evictions, TheDeschedulerIsDetectedAsAPodOrACronJob) {
   install("rebalancing: {mode: Enabled}");
   runProgram("descheduler", "");
   EXPECT_THAT(report("pod-movers"), HasSubstr("the descheduler (Pod default/p)"));

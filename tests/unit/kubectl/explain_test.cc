@@ -1,4 +1,4 @@
-// `kubectl stowage explain`: its flags, and what people read.
+// Tests the flags and the text output of `kubectl stowage explain`.
 #include <gmock/gmock.h>
 
 #include "cmd/kubectl-stowage/commands.h"
@@ -33,7 +33,7 @@ TEST(ExplainDeviceTextTest, HasARowForEachRequest) {
               ::testing::ContainsRegex("n1 +r +gpu +all +8 +1 +5 +2"));
 }
 
-TEST(ExplainCommandTest, TakesAPodAsKubectlDoes) {
+TEST(ExplainCommandTest, AcceptsAPodInTheSameFormsAsKubectl) {
   EXPECT_EQ(refusalOf({"explain", "pod/web", "-n", "ns", "-o", "json"}), "");
   EXPECT_EQ(refusalOf({"explain", "web", "--from", "dump.json", "--scheduler", "kube"}), "");
   EXPECT_EQ(refusalOf({"check", "--from", "dump.json"}), "");
@@ -46,7 +46,7 @@ TEST(ExplainCommandTest, TakesAPodAsKubectlDoes) {
   EXPECT_THAT(refusalOf({"explain", "web", "--scheduler", "mine"}), HasSubstr("kube"));
 }
 
-TEST(ExplanationTextTest, BeginsWithTheAnswerAndThenWhatHelps) {
+TEST(ExplanationTextTest, BeginsWithTheSummaryAndThenTheProposals) {
   Explanation explanation;
   explanation.sentence = "default/web does not fit";
   explain::Proposal proposal;
@@ -75,7 +75,7 @@ TEST(ExplanationTextTest, BeginsWithTheAnswerAndThenWhatHelps) {
   EXPECT_THAT(explanationText(explanation, true), StartsWith("\033[1;31m"));
 }
 
-TEST(ExplanationTextTest, EndsWithItsBasisAndHasNoControlCharactersOfOthers) {
+TEST(ExplanationTextTest, EndsWithTheInputSummaryAndStripsControlCharacters) {
   const std::string bad = "a\033]0;b\a\r\nc";
   Explanation explanation;
   explanation.sentence = explanation.selected = explanation.judged_by = bad;

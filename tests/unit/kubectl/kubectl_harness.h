@@ -1,5 +1,6 @@
-// A group "ns/db" under a simulated operator, as kubectl-stowage reads it; and golden texts of
-// tests/golden/kubectl, which STOWAGE_UPDATE_GOLDEN=1 writes anew.
+// The fixture provides the StatefulGroup ns/db under a simulated operator, as kubectl-stowage reads
+// it. expectGolden() compares text with a file in tests/golden/kubectl, or rewrites the file if
+// STOWAGE_UPDATE_GOLDEN=1.
 #pragma once
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Text and tables in a narrow terminal, and what reaches it of the log.
+// Tests how text and tables wrap in a narrow terminal, and which log messages the terminal shows.
 #include "cmd/kubectl-stowage/line_width.h"
 
 #include <gmock/gmock.h>
@@ -25,7 +25,7 @@ TEST(LineWidth, TextWrapsUnderItsMarkerAndCommandsStayWhole) {
   EXPECT_EQ(fitted(tinted, 7), tinted);
 }
 
-TEST(LineWidth, TheWordsAroundACommandDoNotMatter) {
+TEST(LineWidth, OnlyRealCommandsStayUnwrappedWhateverSurroundsThem) {
   shell::Terminal terminal;
   const std::string resume = shell::kubectl("stowage resume").arg("db").inNamespace("shop").text();
   EXPECT_EQ(fitted("paused until " + resume + " is run by one of the owners", 20),

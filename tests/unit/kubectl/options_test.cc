@@ -21,7 +21,7 @@ std::variant<ParsedCommand, program::EarlyExit> parse(std::vector<const char*> w
   return parseCommand(static_cast<int>(words.size()), words.data());
 }
 
-// What a verb of class `Verb` has understood, and the cluster that it is to use.
+// Parses a command line, and gives access to the resulting command and its connection settings.
 template <typename Verb = GroupCommand>
 struct Understood {
   explicit Understood(const std::vector<const char*>& words) : parsed(parse(words)) {
@@ -65,7 +65,7 @@ TEST(OptionsTest, VerbsTakeFlagsBeforeAndAfter) {
   EXPECT_THAT(help.text, HasSubstr("--namespace"));
 }
 
-TEST(OptionsTest, TheLastNamespaceWinsAndAnEmptyOneIsTheContexts) {
+TEST(OptionsTest, TheLastNamespaceWinsAndAnEmptyOneDefersToTheContext) {
   EXPECT_EQ(connectionOf({"status", "db", "-n", "a", "-n", "b"}).ns, "b");
   EXPECT_EQ(connectionOf({"-n", "a", "status", "db", "--namespace=b"}).ns, "b");
   EXPECT_EQ(connectionOf({"status", "db", "-n=b"}).ns, "b");
@@ -77,7 +77,7 @@ TEST(OptionsTest, TheLastNamespaceWinsAndAnEmptyOneIsTheContexts) {
   EXPECT_FALSE(understood(words).watch);
 }
 
-TEST(OptionsTest, TheFlagsOfKubectlStandBeforeAndAfterTheVerb) {
+TEST(OptionsTest, KubectlsFlagsAreAcceptedBeforeAndAfterTheVerb) {
   const Understood line({"--as-group",
                          "a",
                          "-s",
@@ -150,7 +150,7 @@ TEST(OptionsTest, HelpBeginsWithSimulateAndOnlyOptionsListsTheFlagsOfKubectl) {
   EXPECT_THAT(refused({"options"}).text, HasSubstr("--token"));
 }
 
-TEST(OptionsTest, ReadyTakesServersAndNoGroup) {
+TEST(OptionsTest, ReadyTakesServerAddressesInsteadOfAGroup) {
   const Understood<ReadyCommand> ready({"ready", "a.ns.svc:10259", "[::1]:8443"});
   EXPECT_EQ(ready.verb().servers(), (std::vector<Server>{{"a.ns.svc", "10259"}, {"::1", "8443"}}));
   EXPECT_EQ(ready.verb().timeoutSeconds(), 60);
@@ -168,7 +168,7 @@ TEST(OptionsTest, NamesAreTakenAsKubectlPrintsThem) {
   EXPECT_EQ(understood({"replace", "pod/db-0-1"}).name, "db-0-1");
 }
 
-TEST(OptionsTest, AWrongCommandLineIsToldInALineThatSaysWhatToType) {
+TEST(OptionsTest, AWrongCommandLineGetsAnErrorThatSaysWhatToType) {
   const std::vector<std::pair<std::vector<const char*>, const char*>> table = {
       {{}, "a verb is missing; the verbs are simulate, explain, rebalance, give-back, check"},
       {{"status"}, "GROUP is missing; kubectl get statefulgroups lists them"},

@@ -1,4 +1,4 @@
-// What `kubectl stowage rebalance` prints for a plan.
+// Tests what `kubectl stowage rebalance` prints for a plan.
 #include "cmd/kubectl-stowage/rebalance/plan_text.h"
 
 #include <gmock/gmock.h>
@@ -32,7 +32,7 @@ class PlanTextTest : public ::testing::Test {
   std::vector<NodeProgress> events_;
 };
 
-TEST_F(PlanTextTest, TellsAnEmptyPlanFromNone) {
+TEST_F(PlanTextTest, DistinguishesAnEmptyPlanFromNoPlan) {
   EXPECT_EQ(text(), "Mode Enabled: at work.\nNo node can be emptied.\n");
   plan_.planned = {};
   EXPECT_EQ(text(), "Mode Enabled: at work.\n");
@@ -66,7 +66,7 @@ TEST_F(PlanTextTest, ShowsWhatEarlierPlansHaveDone) {
   EXPECT_THAT(text(true), ContainsRegex("Moves of earlier plans:.*default/on-a +a +target"));
 }
 
-TEST_F(PlanTextTest, FullNodesDoNotHideACauseWithARemedy) {
+TEST_F(PlanTextTest, ManyFullNodesDoNotHideACauseThatUsersCanFix) {
   plan_.kept.assign(21, {"full", "NoRoom", "", ""});
   EXPECT_THAT(text(), Not(HasSubstr("stowage.dev/movable")));
   plan_.kept.push_back({"a", "LocalData", "shop/web", "why"});
@@ -75,7 +75,7 @@ TEST_F(PlanTextTest, FullNodesDoNotHideACauseWithARemedy) {
   EXPECT_THAT(text(true), Not(HasSubstr("more: -o wide")));
 }
 
-TEST_F(PlanTextTest, PrintsNoControlCharactersOfTheAnswer) {
+TEST_F(PlanTextTest, StripsControlCharactersFromThePlan) {
   const std::string clear = "\x1b[2J";
   plan_.mode = plan_.state = clear;
   plan_.kept = {{clear, clear, clear, clear}};

@@ -1,4 +1,4 @@
-// What rollback would write, and whether a member may be replaced.
+// Tests the patch that `rollback` writes, and whether `replace` may replace a member.
 #include "cmd/kubectl-stowage/group/replacement.h"
 #include "cmd/kubectl-stowage/group/rollback.h"
 #include "kubeapi/decode.h"
@@ -21,7 +21,7 @@ class RollbackTest : public KubectlTest {
     EXPECT_TRUE(planned.has_value()) << (planned ? "" : planned.error().message());
     return planned ? *planned : Rollback{};
   }
-  // The spec once the patch has been carried out.
+  // Returns the group's spec with the rollback's patch applied.
   Json patched(const Rollback& rollback) {
     return Json::parse(groupJson()).patch(Json::parse(rollback.patch))["spec"];
   }
@@ -34,7 +34,7 @@ class RollbackTest : public KubectlTest {
   }
 };
 
-TEST_F(RollbackTest, OnlyWhatDiffersAndBelongsToTheRevision) {
+TEST_F(RollbackTest, PatchesOnlyRevisionFieldsThatDiffer) {
   harness_.put(1, 3);
   Json more = testing::withImage("x:2");
   more["minReadySeconds"] = 7;
@@ -50,13 +50,13 @@ TEST_F(RollbackTest, OnlyWhatDiffersAndBelongsToTheRevision) {
   EXPECT_EQ(spec["replicas"], 5);
   EXPECT_EQ(spec["minReadySeconds"], 7);
   EXPECT_EQ(spec["template"]["spec"]["containers"][0]["image"], "example.test/db:1");
-  // No new revision: the old one gets a new number.
+  // Applying the patch creates no revision. The old revision gets a new number instead.
   harness_.put(spec);
   EXPECT_EQ(harness_.cluster.names(statefulgroup::Resource::kRevisions).size(), 2U);
   EXPECT_EQ(plan(3).patch, "");
 }
 
-TEST_F(RollbackTest, TheCommandsOfTheAgentAndThePreStopHookAreTakenBack) {
+TEST_F(RollbackTest, RestoresTheAgentsCommandsAndThePreStopHook) {
   harness_.put(1, 3, Json::parse(R"({"agent": {"role": {"command": ["old"]}}})"));
   harness_.put(1, 3, Json::parse(R"({"agent": {"role": {"command": ["new"]}},
                                      "switchover": {"preStop": "None"}})"));
@@ -67,7 +67,7 @@ TEST_F(RollbackTest, TheCommandsOfTheAgentAndThePreStopHookAreTakenBack) {
   EXPECT_FALSE(spec["switchover"].contains("preStop"));
 }
 
-TEST_F(RollbackTest, ClaimTemplatesAreNotTakenBackAndThatIsSaid) {
+TEST_F(RollbackTest, KeepsTheClaimTemplatesAndSaysSo) {
   harness_.put(1, 3);
   harness_.put(1, 3, testing::withClaims());
   const Rollback rollback = plan();
@@ -75,7 +75,7 @@ TEST_F(RollbackTest, ClaimTemplatesAreNotTakenBackAndThatIsSaid) {
   EXPECT_THAT(rollback.remarks, ElementsAre(HasSubstr("volumeClaimTemplates")));
 }
 
-TEST_F(RollbackTest, DefaultsDoNotComeBackInsteadOfWhatWas) {
+TEST_F(RollbackTest, RestoresTheExactFormerValuesInsteadOfDefaults) {
   const Json off = {{"topology",
                      {{"failureDomains", Json::array({{{"topologyKey", "kubernetes.io/hostname"},
                                                        {"maxPerDomain", 1},
@@ -92,13 +92,13 @@ TEST_F(RollbackTest, DefaultsDoNotComeBackInsteadOfWhatWas) {
                                                  "add /spec/topology", "remove /spec/restartTime"));
   EXPECT_THAT(first.remarks, IsEmpty());
   harness_.put(patched(first));
-  // And forth: a list that was empty is written as one.
+  // When rolling forward again, an empty list must be restored as an empty list.
   const Rollback second = plan(2);
   EXPECT_EQ(patched(second)["topology"]["failureDomains"], Json::array());
   EXPECT_THAT(second.remarks, IsEmpty());
 }
 
-TEST_F(RollbackTest, FromASpecThatTheServerRefusesToTheNewestRevision) {
+TEST_F(RollbackTest, ReturnsToTheNewestRevisionIfTheSpecWasRejected) {
   harness_.put(1, 3);
   harness_.put(1, 3, testing::withImage("x:2"));
   harness_.cluster.admission = [](const Json& pod) {
@@ -108,7 +108,7 @@ TEST_F(RollbackTest, FromASpecThatTheServerRefusesToTheNewestRevision) {
   EXPECT_EQ(plan().number, 2);
 }
 
-TEST_F(RollbackTest, ClaimsThatCameSinceStay) {
+TEST_F(RollbackTest, WarnsOfANewRevisionIfClaimTemplatesWereAdded) {
   harness_.put(1, 3);
   Json more = testing::withImage("x:2");
   more["volumeClaimTemplates"] =
@@ -120,7 +120,7 @@ TEST_F(RollbackTest, ClaimsThatCameSinceStay) {
   EXPECT_THAT(plan(1).remarks, Contains(HasSubstr("creates a new revision")));
 }
 
-TEST_F(RollbackTest, SaysWhatKeepsPodsFromFollowing) {
+TEST_F(RollbackTest, WarnsThatOnDeleteLeavesRunningPodsUnchanged) {
   harness_.put(1, 3);
   Json more = testing::withImage("x:2");
   more["managementPolicy"] = "Managed";
@@ -139,7 +139,7 @@ TEST_F(RollbackTest, DoesNotDropTheHookOfAShardThatIsBeingRemoved) {
   EXPECT_THAT(refused.error().message(), HasSubstr("has no agent.removeShard"));
 }
 
-TEST_F(RollbackTest, NoSuchRevision) {
+TEST_F(RollbackTest, FailsIfTheRevisionDoesNotExist) {
   harness_.put(1, 3);
   const auto none = planRollback(groupJson(), observed(), 7);
   ASSERT_FALSE(none.has_value());
@@ -161,38 +161,38 @@ class ReplacementTest : public KubectlTest {
   }
 };
 
-TEST_F(ReplacementTest, OneOfThreeMayGoAndNotASecond) {
+TEST_F(ReplacementTest, IsRefusedIfTheShardWouldLoseItsQuorum) {
   harness_.put(1, 3);
   EXPECT_EQ(judge("db-0-0").refusal, "");
   harness_.cluster.setReady("db-0-1", false);
   EXPECT_EQ(judge("db-0-0").refusal,
             "shard 0 cannot spare it: 2 voters must stay available, and only 1 would");
-  // It is what is wrong with the shard.
+  // The unready member itself may be replaced, because it is unavailable already.
   EXPECT_EQ(judge("db-0-1").refusal, "");
 }
 
-TEST_F(ReplacementTest, TheOnlyOneNeedsConsent) {
+TEST_F(ReplacementTest, ASingleReplicaNeedsSingleReplicaAllow) {
   harness_.put(1, 1);
   EXPECT_THAT(judge("db-0-0").refusal, HasSubstr("disruption.singleReplica Allow"));
   harness_.put(1, 1, {{"disruption", {{"singleReplica", "Allow"}}}});
   EXPECT_EQ(judge("db-0-0").refusal, "");
 }
 
-TEST_F(ReplacementTest, NobodyWouldMakeItsSuccessor) {
+TEST_F(ReplacementTest, IsRefusedWhileTheGroupIsPaused) {
   harness_.put(1, 3);
   harness_.put(1, 3, {{"managementPolicy", "Paused"}});
   EXPECT_THAT(judge("db-0-0").refusal, HasSubstr("paused"));
 }
 
-TEST_F(ReplacementTest, ALeaderIsTold) {
+TEST_F(ReplacementTest, WarnsIfTheMemberIsTheLeader) {
   harness_.put(1, 3);
   harness_.cluster.setRole("db-0-1", "leader");
   EXPECT_THAT(judge("db-0-1").remarks, ElementsAre(HasSubstr("the leader of shard 0")));
   EXPECT_THAT(judge("db-0-0").remarks, IsEmpty());
 }
 
-// A policy may demand a label of the template with every write to the pod.
-TEST_F(ReplacementTest, WhatIsAskedForCanCarryTheTemplatesMetadata) {
+// An admission policy may require one of the template's labels on every write to the pod.
+TEST_F(ReplacementTest, TheRequestCanIncludeTheTemplatesMetadata) {
   harness_.put(1, 3,
                {{"template",
                  {{"metadata", {{"labels", {{"team", "a"}, {"stowage.dev/group", "other"}}}}}}}});

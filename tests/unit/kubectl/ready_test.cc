@@ -37,7 +37,7 @@ class FakeServers final : public Servers {
   int rounds = 0;
 };
 
-TEST(Ready, EveryAddressOfEveryNameIsAsked) {
+TEST(Ready, ChecksEveryAddressOfEveryName) {
   FakeServers network;
   SteppingClock clock;
   network.names = {{"scheduler.ns.svc", {"10.0.0.1", "10.0.0.2"}}, {"fd00::1", {"fd00::1"}}};
@@ -50,7 +50,7 @@ TEST(Ready, EveryAddressOfEveryNameIsAsked) {
   EXPECT_EQ(network.rounds, 2);
 }
 
-TEST(Ready, OneThatIsNotYetIsAskedAgain) {
+TEST(Ready, RetriesAServerThatIsNotReadyYet) {
   FakeServers network;
   SteppingClock clock;
   network.names = {{"a", {"10.0.0.1", "10.0.0.2"}}};
@@ -63,7 +63,7 @@ TEST(Ready, OneThatIsNotYetIsAskedAgain) {
   EXPECT_EQ(asked, 4);
 }
 
-TEST(Ready, AfterItsTimeItNamesThoseThatAreNot) {
+TEST(Ready, NamesTheUnreadyServersAfterTheTimeout) {
   FakeServers network;
   SteppingClock clock;
   network.names = {{"a", {"10.0.0.1", "10.0.0.2"}}};
@@ -78,14 +78,14 @@ TEST(Ready, AfterItsTimeItNamesThoseThatAreNot) {
   EXPECT_EQ(clock.sleeps().size(), 4) << "and takes no longer than it was given";
 }
 
-TEST(Ready, ChecksThatFailedAreTakenOutOfWhatTheServerSays) {
+TEST(Ready, ExtractsTheFailedChecksFromTheResponse) {
   EXPECT_EQ(failedChecks(500,
                          "[+]ping ok\n[-]informer-sync-pods failed: reason withheld\n"
                          "[-]shutdown failed: reason withheld\nreadyz check failed\n"),
             "informer-sync-pods failed, shutdown failed");
   EXPECT_EQ(failedChecks(503, ""), "answers with HTTP 503");
   EXPECT_EQ(failedChecks(404, "<html>\n"), "answers with HTTP 404");
-  // Something else may listen there.
+  // Another program may listen on the port, so the response is truncated and sanitised.
   const std::string hostile = failedChecks(500, "[-]\x1b[31m" + std::string(5000, 'x'));
   EXPECT_LE(hostile.size(), 510);
   EXPECT_EQ(hostile.find('\x1b'), std::string::npos);

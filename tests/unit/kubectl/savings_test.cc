@@ -1,4 +1,4 @@
-// The figures, hints and commands of an answer about savings.
+// Tests the figures, hints and commands in reports about savings.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
@@ -57,7 +57,7 @@ class Savings : public ::testing::Test {
   planning::SavingOptions options_;
 };
 
-TEST_F(Savings, PlacementHasAFigureEvenIfNoPodMayMoveNow) {
+TEST_F(Savings, ReportsTheSavingFromPlacementEvenIfNoPodMayMoveNow) {
   for (const char* node : {"a", "b", "c"}) {
     addNode(node);
     add(replica(std::string("single-") + node, node));
@@ -70,7 +70,7 @@ TEST_F(Savings, PlacementHasAFigureEvenIfNoPodMayMoveNow) {
             HasSubstr("- 3 workloads with a single ready replica keep 3 nodes")));
 }
 
-TEST_F(Savings, NodesWithPodsOfKubeSystemNeedADrainByHand) {
+TEST_F(Savings, TheRebalancerSavesNothingIfKubeSystemPodsKeepTheNodes) {
   for (const char* node : {"a", "b", "c", "d"}) {
     addNode(node);
     add(replica("dns", node).ns("kube-system"));
@@ -94,7 +94,7 @@ TEST_F(Savings, TheRebalancerIsNotRecommendedBesideAnAutoscaler) {
   EXPECT_THAT(compared(), HasSubstr("Leave it off, and let Karpenter consolidate"));
 }
 
-TEST_F(Savings, ALargeClusterHasItsPlanAndCountsItsObstacles) {
+TEST_F(Savings, ALargeClusterGetsAPlanAndACountOfItsObstacles) {
   for (std::size_t i = 0; i <= planning::kMaxPodsToPlanAgain; ++i) {
     const std::string node = fmt::format("n{}", i % 80);
     if (i < 80) addNode(node);
@@ -122,7 +122,7 @@ TEST_F(Savings, TheShortAnswerNeedsNoComparisonOfPolicies) {
   EXPECT_EQ(answerText(brief, snapshot_), answerText(full, snapshot_));
 }
 
-TEST_F(Savings, TheTableShowsWhatAPolicyPutsAtRisk) {
+TEST_F(Savings, TheTableCountsWorkloadsThatAPolicyPutsOnOneNode) {
   for (const char* node : {"a", "b"}) {
     addNode(node);
     add(replica("web", node));
@@ -131,7 +131,7 @@ TEST_F(Savings, TheTableShowsWhatAPolicyPutsAtRisk) {
                                 ContainsRegex("Consolidate +2 +280 +0 % +0\n")));
 }
 
-TEST_F(Savings, TheMostSpecificLineGivesThePriceAndOtherNodesAreNamed) {
+TEST_F(Savings, TheMostSpecificPriceAppliesAndUnpricedNodesAreNamed) {
   addNode("a");
   addNode("b", "SPOT");
   addNode("c", "on-demand", "new.type");
@@ -155,7 +155,7 @@ TEST_F(Savings, TheMostSpecificLineGivesThePriceAndOtherNodesAreNamed) {
             "m5.xlarge,spot,north,\nnew.type,on-demand,north,\n");
 }
 
-TEST_F(Savings, NoPodMovesToASpotNodeAndTheCommandsSeeToThat) {
+TEST_F(Savings, NoPodMovesToASpotNodeAndTheDrainCommandsCordonIt) {
   for (const char* node : {"a", "b", "c"}) {
     addNode(node);
     testing::PodBuilder pod = replica("web", node).annotation("stowage.dev/movable", "true");
@@ -181,7 +181,7 @@ TEST(DrainCommands, QuoteNamesAndLeaveOutPodsThatMustStartFirst) {
               ElementsAre("kubectl cordon 'a;b' c", "kubectl drain 'a;b' --ignore-daemonsets"));
 }
 
-TEST_F(Savings, ThePlanOfTheRebalancerIsShownInMoney) {
+TEST_F(Savings, TheRebalancersPlanShowsMonthlyCosts) {
   addNode("a");
   addNode("b");
   ASSERT_TRUE(setPrices("m5.xlarge,,,0.2").ok());

@@ -1,4 +1,4 @@
-// `simulate`: its words, and its answers as text, JSON and HTML.
+// Tests the command line of `simulate`, and its output as text, JSON and HTML.
 #include <gmock/gmock.h>
 
 #include <nlohmann/json.hpp>
@@ -27,7 +27,7 @@ program::EarlyExit refused(std::vector<const char*> words) {
   return early != nullptr ? *early : program::EarlyExit{-1, "it was understood"};
 }
 
-TEST(SimulateCommand, TakesOneQuestion) {
+TEST(SimulateCommand, AcceptsAtMostOneKindOfSimulation) {
   EXPECT_EQ(refused({"--compare"}).code, -1);
   EXPECT_EQ(refused({"-f", "a.yaml", "-f", "b.yaml", "--from", "c", "-n", "ns"}).code, -1);
   EXPECT_EQ(refused({"--remove-node", "n1", "--remove-node=n2", "--policy", "pack"}).code, -1);
@@ -38,7 +38,7 @@ TEST(SimulateCommand, TakesOneQuestion) {
   EXPECT_EQ(refused({"--help"}).code, 0);
 }
 
-TEST(SimulateCommand, FlagsBelongToTheirQuestions) {
+TEST(SimulateCommand, RejectsFlagsOfAnotherKindOfSimulation) {
   EXPECT_EQ(refused({"--consolidate", "-l", "pool in (a,b)", "--max-fullness", "80%", "--price",
                      "m5.large=0.096,c5.large=0.085", "--currency", "USD/h"})
                 .code,
@@ -71,7 +71,7 @@ FitQuestion podOf(const std::string& cpu) {
   return {{workload}};
 }
 
-TEST(SimulateFit, WhatOnlyStowageRefusesIsNoAnswerForOtherPods) {
+TEST(SimulateFit, GivesNoAnswerIfOnlyStowageWouldRefuseAnotherSchedulersPod) {
   for (const std::string scheduler : {"default-scheduler", "stowage-scheduler"}) {
     testing::PodBuilder pod = testing::makePod("new");
     pod.edit().spec.scheduler_name = scheduler;
@@ -104,7 +104,7 @@ TEST(SimulateFit, ReplicasWhoseClaimsFailAlikeShareOneLine) {
   }
 }
 
-TEST(SimulateDrain, GivesNoAnswerWithoutTheDevicesOfItsPods) {
+TEST(SimulateDrain, GivesNoAnswerIfThePodsDevicesWereNotRead) {
   simulation::DeviceCluster cluster;
   cluster.node("n1", 1).node("n2", 1).running("a", "n1", 0);
   EXPECT_EQ(exitCodeOf(answered(RemoveQuestion{{"n1"}}, cluster.read())), 0);
@@ -160,7 +160,7 @@ TEST(SimulateAnswer, EveryFormSaysWhatWasReadAndWhatIsMissing) {
   }
 }
 
-TEST(SimulateAnswer, SavingsAndPlansAreWithheldIfTheyWouldBeAGuess) {
+TEST(SimulateAnswer, SavingsAndPlansAreWithheldIfEssentialInputIsMissing) {
   using Effect = snapshot::MissingInput::Effect;
   SmallCluster cluster = someCluster();
   const auto codes = [&] {
@@ -182,7 +182,7 @@ TEST(SimulateAnswer, SavingsAndPlansAreWithheldIfTheyWouldBeAGuess) {
   EXPECT_THAT(codes(), ElementsAre(0, 0, 2, 0));
 }
 
-TEST(SimulateAnswer, NamesThePodsThatKeepNodesAndGroupsMany) {
+TEST(SimulateAnswer, NamesThePodsThatKeepNodesAndSummarisesLongLists) {
   SmallCluster cluster;
   for (int i = 0; i < 20; ++i) {
     const std::string node = "n" + std::to_string(i);
@@ -210,7 +210,7 @@ TEST(SimulateAnswer, PricesGiveTheSavingInTheirCurrency) {
               ::testing::StartsWith("You can save 182 EUR a month (33 %)"));
 }
 
-TEST(SimulateAnswer, TextOfOthersIsNoControlCharacterAndNoLine) {
+TEST(SimulateAnswer, InputCannotInjectControlCharactersOrLines) {
   const std::string hostile = "x\033[31m\nforged";
   SmallCluster cluster = someCluster();
   cluster.snapshot.input = {hostile, {{.message = hostile, .command = hostile}}};
@@ -249,7 +249,7 @@ TEST(SimulateAnswer, JsonHasStableFields) {
   EXPECT_EQ(plan["input"]["pods"], 3);
 }
 
-TEST(SimulateAnswer, ThePageNeedsNothingElseAndEscapesNames) {
+TEST(SimulateAnswer, TheHtmlPageIsSelfContainedAndEscapesNames) {
   const SmallCluster cluster = someCluster();
   for (const Question& question : allQuestions()) {
     const std::string page = answerHtml(answered(question, cluster.snapshot), cluster.snapshot);

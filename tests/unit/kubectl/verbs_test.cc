@@ -1,4 +1,4 @@
-// What is asked of the API server, and what is said of its answers.
+// Tests the API requests of the StatefulGroup verbs, and how they report the responses.
 #include "cmd/kubectl-stowage/group/verbs.h"
 
 #include "cmd/kubectl-stowage/session.h"
@@ -43,7 +43,7 @@ class VerbsTest : public KubectlTest {
   std::string pod(const std::string& name) {
     return harness_.cluster.find(Resource::kPods, name)->dump();
   }
-  // What is printed, or the error after "error: ".
+  // Returns the verb's output, or "error: " followed by the error message.
   std::string run(Verb verb, const std::string& name) {
     Options options;
     options.verb = verb;
@@ -57,7 +57,7 @@ class VerbsTest : public KubectlTest {
   Verbs verbs_{api_, harness_.clock, "ns"};
 };
 
-TEST_F(VerbsTest, StatusReadsTheGroupAndWhatIsItsOwn) {
+TEST_F(VerbsTest, StatusReadsTheGroupAndItsPodsRevisionsAndBudgets) {
   answerEverything();
   EXPECT_THAT(run(Verb::kStatus, "db"), HasSubstr("db-0-2  available"));
   EXPECT_THAT(api_.asked(), ElementsAre(EndsWith(kGroup),
@@ -119,7 +119,7 @@ TEST_F(VerbsTest, ErrorsAreOneLineAndExact) {
   EXPECT_EQ(run(Verb::kPause, "db"), "error: reading group db: no");
 }
 
-TEST_F(VerbsTest, RollbackWritesAJsonPatchAndTellsWhatChanged) {
+TEST_F(VerbsTest, RollbackWritesAJsonPatchAndReportsWhatChanged) {
   answerEverything();
   answerGroup();
   const std::string said = run(Verb::kRollback, "db");
@@ -129,21 +129,21 @@ TEST_F(VerbsTest, RollbackWritesAJsonPatchAndTellsWhatChanged) {
   EXPECT_EQ(lastCall().content_type, "application/json-patch+json");
 }
 
-TEST_F(VerbsTest, ARollbackThatSomebodyOvertookSaysSo) {
+TEST_F(VerbsTest, RollbackReportsAConcurrentChangeOfTheGroup) {
   answerEverything();
   api_.fail(testing::apiError(422, "Invalid", "the server rejected our request"));
   Json changed = Json::parse(groupJson());
   changed["metadata"]["generation"] = 99;
   api_.answer(changed.dump());
   EXPECT_THAT(run(Verb::kRollback, "db"), HasSubstr("group db has changed meanwhile"));
-  // Not so when it is the very same.
+  // If the group has not changed, the server's own error is shown.
   answerEverything();
   api_.fail(testing::apiError(422, "Invalid", "replicas: too many"));
   answerGroup();
   EXPECT_EQ(run(Verb::kRollback, "db"), "error: rolling db back: replicas: too many");
 }
 
-TEST_F(VerbsTest, RestartAndPauseSetOneFieldOfThatVeryGroup) {
+TEST_F(VerbsTest, RestartAndPausePatchOneFieldWithAUidPrecondition) {
   answerGroup();
   answerGroup();
   EXPECT_THAT(run(Verb::kRestart, "db"), HasSubstr("every member gets a new pod"));
@@ -160,7 +160,7 @@ TEST_F(VerbsTest, RestartAndPauseSetOneFieldOfThatVeryGroup) {
   EXPECT_EQ(lastCall().verb, "GET");
 }
 
-TEST_F(VerbsTest, RestartSaysWhatWillNotHappen) {
+TEST_F(VerbsTest, RestartSaysIfTheGroupsSettingsPreventIt) {
   harness_.put(1, 3, {{"updateStrategy", {{"type", "OnDelete"}}}});
   answerGroup();
   answerGroup();
@@ -175,7 +175,7 @@ TEST_F(VerbsTest, RestartSaysWhatWillNotHappen) {
   EXPECT_EQ(lastCall().verb, "GET");
 }
 
-TEST_F(VerbsTest, ReplaceAsksForANewPodInPlaceOfThatVeryOne) {
+TEST_F(VerbsTest, ReplaceAnnotatesThePodWithAUidPrecondition) {
   api_.answer(pod("db-0-1"));
   answerEverything();
   api_.answer("{}");
@@ -186,7 +186,7 @@ TEST_F(VerbsTest, ReplaceAsksForANewPodInPlaceOfThatVeryOne) {
   EXPECT_TRUE(metadata["annotations"].contains("stowage.dev/replace"));
 }
 
-TEST_F(VerbsTest, ReplaceRefusesWithoutAWrite) {
+TEST_F(VerbsTest, ARefusedReplaceWritesNothing) {
   harness_.cluster.setReady("db-0-0", false);
   api_.answer(pod("db-0-1"));
   answerEverything();
@@ -203,14 +203,14 @@ TEST_F(VerbsTest, ReplaceRefusesWithoutAWrite) {
   EXPECT_THAT(run(Verb::kReplace, "db-0-1"), HasSubstr("belongs to an earlier group"));
 }
 
-TEST_F(VerbsTest, ReplaceTellsWhyItCouldNotAsk) {
+TEST_F(VerbsTest, ReplaceReportsAFailedPatch) {
   api_.answer(pod("db-0-1"));
   answerEverything();
   api_.fail(testing::apiError(403, "Forbidden", "pods is forbidden"));
   EXPECT_EQ(run(Verb::kReplace, "db-0-1"), "error: db-0-1 is not replaced: pods is forbidden");
 }
 
-TEST_F(VerbsTest, TheNameOfAnOwnerCannotForgeALine) {
+TEST_F(VerbsTest, AnOwnersNameCannotInjectALine) {
   Json member = Json::parse(pod("db-0-1"));
   member["metadata"]["ownerReferences"][0]["name"] = "db\x1b[2J\nx";
   api_.answer(member.dump());
@@ -219,7 +219,7 @@ TEST_F(VerbsTest, TheNameOfAnOwnerCannotForgeALine) {
   EXPECT_THAT(run(Verb::kReplace, "db-0-1"), HasSubstr(R"(status $'db\033\1332J\012x' -n ns)"));
 }
 
-TEST(SessionTest, NeitherAnswersNorErrorsTouchTheTerminal) {
+TEST(SessionTest, ControlCharactersAreStrippedFromOutputAndErrors) {
   ::testing::internal::CaptureStdout();
   ::testing::internal::CaptureStderr();
   const int printed = Session::print(std::string("a\x1b[2J\u202e\nb\n"));

@@ -1,4 +1,4 @@
-// What people are shown: tables, status, history.
+// Tests the output of tables, `status` and `history`.
 #include "cmd/kubectl-stowage/group/history.h"
 #include "cmd/kubectl-stowage/group/report.h"
 #include "cmd/kubectl-stowage/group/revision_diff.h"
@@ -36,13 +36,13 @@ TEST(TableTest, ColoursDoNotMoveColumns) {
   EXPECT_EQ(painted("a", Tint::kPlain, true), "a");
 }
 
-TEST(TableTest, WhatTheClusterSaysCannotMoveTheCursor) {
+TEST(TableTest, ControlCharactersInCellsAreStripped) {
   Table table({"A"});
   table.add({"a\x1b[2J\nb \u202eno\u009b2J"});
   EXPECT_EQ(table.text(), "A\na [2J b  no 2J\n");
 }
 
-TEST(TableTest, OnlyLineEndsAndTintsReachTheTerminal) {
+TEST(TableTest, OnlyNewlinesAndColoursReachTheTerminal) {
   const std::string own = painted("gut ü", Tint::kBad, true) + "\n\n";
   EXPECT_EQ(harmless(own, true), own);
   EXPECT_EQ(harmless(own, false), " [1;31mgut ü [0m\n\n");
@@ -50,7 +50,7 @@ TEST(TableTest, OnlyLineEndsAndTintsReachTheTerminal) {
   EXPECT_EQ(harmless(std::string("a\0b", 3), true), "a b");
 }
 
-TEST(TableTest, AgesAreRough) {
+TEST(TableTest, AgesAreRoundedDownToOneUnit) {
   EXPECT_EQ(roughDuration(-1s), "0s");
   EXPECT_EQ(roughDuration(119s), "119s");
   EXPECT_EQ(roughDuration(120s), "2m");
@@ -83,7 +83,7 @@ TEST(RevisionDiffTest, AnotherOrderIsAChange) {
   EXPECT_THAT(changesBetween("{", "{}"), ElementsAre("data: cannot be read"));
 }
 
-// The output of a pipeline is read by many.
+// This output often ends up in CI logs, which many people can read.
 TEST(RevisionDiffTest, ValuesOfVariablesAndHeadersAreHidden) {
   const char* before = R"({"c":[{"name":"main","env":[{"name":"PASSWORD","value":"hunter2"},
     {"name":"SAME","value":"hunter2"},{"name":"OLD","value":"hunter2"},
@@ -104,14 +104,14 @@ TEST(RevisionDiffTest, ValuesOfVariablesAndHeadersAreHidden) {
   EXPECT_FALSE(hidesValues({"image: db:1 -> db:2"}));
 }
 
-TEST(RevisionDiffTest, ManyChangesAreCut) {
+TEST(RevisionDiffTest, ALongListOfChangesIsTruncated) {
   EXPECT_EQ(summaryOfChanges({"a", "b", "c"}, 2), "a; b; and 1 more");
   EXPECT_EQ(summaryOfChanges({"a"}, 2), "a");
 }
 
 using StatusTest = KubectlTest;
 
-TEST_F(StatusTest, AGroupInPeace) {
+TEST_F(StatusTest, ShowsAHealthyGroup) {
   harness_.put(2, 3);
   harness_.cluster.setRole("db-0-1", "leader");
   harness_.settle();
@@ -138,7 +138,7 @@ TEST_F(StatusTest, AMemberThatHasNotCaughtUpIsNotAvailable) {
   EXPECT_EQ(shard.members.at(2).note, "has not caught up");
 }
 
-TEST_F(StatusTest, NoNameInAStatusTouchesTheTerminal) {
+TEST_F(StatusTest, ControlCharactersInNamesAreStripped) {
   harness_.put(1, 3);
   GroupReport report = reportOf(observed(), now());
   report.update_revision = "db-\x1b[2J\n\u202e";
@@ -149,7 +149,7 @@ TEST_F(StatusTest, NoNameInAStatusTouchesTheTerminal) {
   EXPECT_THAT(statusText(report), HasSubstr(R"(resume $'db\033\1332J\012x' -n ns)"));
 }
 
-TEST_F(StatusTest, AFailedRolloutThatWentBackGoesNowhereElse) {
+TEST_F(StatusTest, ARolledBackRolloutIsNotShownAsInProgress) {
   harness_.put(1, 3);
   harness_.bad_images = {"x:2"};
   Json more = testing::withImage("x:2");
@@ -164,8 +164,8 @@ TEST_F(StatusTest, AFailedRolloutThatWentBackGoesNowhereElse) {
   EXPECT_THAT(text, ::testing::Not(HasSubstr("is being updated")));
 }
 
-// Found by reading: the sum of two of them was more than an int holds.
-TEST_F(StatusTest, RestartsAreCountedHoweverManyThePodSays) {
+// The sum of two restart counts can overflow a 32-bit integer.
+TEST_F(StatusTest, RestartCountsAreSummedWithoutOverflow) {
   harness_.put(1, 3);
   const auto textWith = [&](std::vector<std::int32_t> restarts) {
     auto seen = observed();
@@ -180,7 +180,7 @@ TEST_F(StatusTest, RestartsAreCountedHoweverManyThePodSays) {
   EXPECT_THAT(textWith({2147483647, 2147483647}), HasSubstr("4294967294 restarts"));
 }
 
-TEST_F(StatusTest, ARolloutThatWaits) {
+TEST_F(StatusTest, ShowsARolloutThatWaitsForAnUnschedulablePod) {
   harness_.put(2, 3);
   harness_.unschedulable_images = {"x:2"};
   harness_.put(2, 3, testing::withImage("x:2"));
@@ -190,7 +190,7 @@ TEST_F(StatusTest, ARolloutThatWaits) {
   EXPECT_THAT(text, HasSubstr("1 -> 2"));
 }
 
-TEST_F(StatusTest, PausedAndNotSeenYet) {
+TEST_F(StatusTest, ShowsAPauseThatTheOperatorHasNotObservedYet) {
   harness_.put(1, 3);
   auto seen = observed();
   auto group = std::make_shared<kubeapi::StatefulGroup>(*seen.group);
@@ -209,21 +209,21 @@ TEST_F(StatusTest, ColoursAreForTerminalsOnly) {
   EXPECT_THAT(statusText(report, true), HasSubstr("\033[32mavailable\033[0m"));
 }
 
-// With the operator away, its word and the members drift apart.
-TEST_F(StatusTest, WhatTheOperatorHasNotSeenIsSaid) {
+// While the operator is down, the group's status and the state of its pods can diverge.
+TEST_F(StatusTest, WarnsIfTheStatusIsOlderThanAMembersFailure) {
   harness_.put(1, 3);
   GroupReport report = reportOf(observed(), now());
   EXPECT_THAT(statusText(report), ::testing::Not(HasSubstr("does stowage-operator run?")));
   report.shards.at(0).available = 1;
   EXPECT_THAT(statusText(report), HasSubstr("Members have become unavailable since"));
-  // One that fails again and again has done so just now.
+  // If the member has only just failed, the operator may not have updated the status yet.
   report.shards.at(0).members.at(0).unready = 2s;
   EXPECT_THAT(statusText(report), ::testing::Not(HasSubstr("does stowage-operator run?")));
   report.shards.at(0).members.at(0).unready = 20s;
   EXPECT_THAT(statusText(report), HasSubstr("Members have become unavailable since"));
 }
 
-// A group whose conditions say this and nothing else.
+// Returns the report for a group whose only condition is False, with this type and reason.
 GroupReport saying(const char* type, const char* reason) {
   GroupReport report;
   report.ns = "ns";
@@ -232,14 +232,14 @@ GroupReport saying(const char* type, const char* reason) {
   return report;
 }
 
-TEST(AdviceTest, EveryTroubleHasItsNextStep) {
+TEST(AdviceTest, EveryFailedConditionGetsANextStep) {
   GroupReport stuck = saying("Progressing", "ProgressDeadlineExceeded");
   stuck.revisions = {{"db-a", 1}, {"db-b", 2}};
   EXPECT_EQ(adviceFor(stuck), "fix spec.template, or: kubectl stowage rollback db -n ns");
   GroupReport refused = saying("TemplateValid", "Rejected");
   refused.revisions = {{"db-a", 1}};
   EXPECT_EQ(adviceFor(refused), "fix spec.template, or: kubectl stowage rollback db -n ns");
-  // There is nothing to go back to.
+  // Without an earlier revision, no rollback is suggested.
   stuck.revisions.pop_back();
   refused.revisions.clear();
   EXPECT_EQ(adviceFor(stuck), "fix spec.template");
@@ -278,7 +278,7 @@ TEST(AdviceTest, ALostQuorumNamesAPodToLookAt) {
   EXPECT_EQ(adviceFor(report), "");
 }
 
-TEST_F(StatusTest, AHibernatedGroupLacksNothing) {
+TEST_F(StatusTest, AHibernatedGroupShowsNoLostQuorum) {
   harness_.put(1, 3);
   harness_.put(1, 3, {{"runPolicy", "Hibernated"}});
   const GroupReport report = reportOf(observed(), now());
@@ -290,7 +290,7 @@ TEST_F(StatusTest, AHibernatedGroupLacksNothing) {
 
 using HistoryTest = KubectlTest;
 
-TEST_F(HistoryTest, NewestFirstWithWhatChanged) {
+TEST_F(HistoryTest, ListsRevisionsNewestFirstWithTheirChanges) {
   harness_.put(1, 3);
   harness_.put(1, 3, testing::withImage("x:2"));
   Json more = testing::withImage("x:2");
@@ -306,7 +306,7 @@ TEST_F(HistoryTest, NewestFirstWithWhatChanged) {
             "template.spec.containers[main].image: example.test/db:1 -> x:2");
 }
 
-TEST_F(HistoryTest, NoneYet) {
+TEST_F(HistoryTest, SaysIfThereAreNoRevisionsYet) {
   harness_.put(1, 3);
   auto seen = observed();
   seen.revisions.clear();
