@@ -21,7 +21,7 @@ kubeapi::Device gpu() {
   return device;
 }
 
-// An @ stands for the attributes of the driver.
+// Evaluates an expression, in which @ is shorthand for device.attributes['gpu.io'].
 std::string outcome(std::string expression) {
   for (auto at = expression.find('@'); at != std::string::npos; at = expression.find('@')) {
     expression.replace(at, 1, "device.attributes['gpu.io']");
@@ -44,7 +44,7 @@ void expectTrue(std::initializer_list<const char*> expressions) {
   for (const char* expression : expressions) EXPECT_EQ(outcome(expression), "true") << expression;
 }
 
-TEST(DeviceSelector, ReadsTheDevice) {
+TEST(DeviceSelector, ReadsTheDriverAttributesAndCapacityOfADevice) {
   expectTrue({
       "device.driver == 'gpu.io' && !device.allowMultipleAllocations",
       "@.healthy",
@@ -62,7 +62,7 @@ TEST(DeviceSelector, ReadsTheDevice) {
   EXPECT_EQ(outcome("@.index == '3'"), "false");
 }
 
-TEST(DeviceSelector, Computes) {
+TEST(DeviceSelector, EvaluatesOperatorsMacrosAndStandardFunctions) {
   expectTrue({
       "1 + 2 * 3 - 8 / 2 % 3 == 6 // comment",
       "-9223372036854775808 < 0xffu && 1 < 1.5",
@@ -78,13 +78,13 @@ TEST(DeviceSelector, Computes) {
   });
 }
 
-TEST(DeviceSelector, ADecidingTermUndoesAnErrorOnEitherSide) {
+TEST(DeviceSelector, LogicalOperatorsIgnoreAnErrorIfAnotherOperandDecides) {
   expectTrue({"@.absent || true", "true || @.absent", "!(@.absent && false)",
               "[0, 1].exists(x, 1 / x == 1)"});
   EXPECT_THAT(outcome("@.first || false || @.second"), StartsWith("no such key: first."));
 }
 
-TEST(DeviceSelector, ErrorsHaveUpstreamsTexts) {
+TEST(DeviceSelector, ErrorMessagesMatchUpstream) {
   EXPECT_EQ(outcome("@.absent"),
             "no such key: absent. consider using CEL optional chaining (.? followed by orValue()) "
             "or guarding the check with has() for optional fields");
@@ -104,12 +104,12 @@ TEST(DeviceSelector, ABadAttributeIsAnErrorOnlyWhenRead) {
               StartsWith("attribute pci.io/firmware: parse semantic version: "));
 }
 
-TEST(DeviceSelector, DoesNotCopyTwoFaultsOfUpstream) {
+TEST(DeviceSelector, DoesNotReproduceTwoUpstreamBugs) {
   expectTrue({"true ? has(device.attributes[?'gpu.io'].model) : false",
               "cel.bind(q, quantity('1'), q.isLessThan(quantity('1.5Gi')) && q.isInteger())"});
 }
 
-TEST(DeviceSelector, KnowsNetworksSetsAndFormats) {
+TEST(DeviceSelector, SupportsCidrSetAndFormatFunctions) {
   expectTrue({"cidr('10.0.0.0/9').containsIP('10.127.0.1') && !cidr('::/0').containsIP('1.2.3.4')",
               "cidr('fd00::/8').containsCIDR('fd00:1::/32')",
               "!cidr('10.0.0.0/9').containsCIDR('10.0.0.0/8')",
@@ -124,14 +124,14 @@ TEST(DeviceSelector, KnowsNetworksSetsAndFormats) {
               ::testing::HasSubstr("no formatting function for kubernetes.Semver"));
 }
 
-TEST(DeviceSelector, KnowsGosNamesOfUnicodeClasses) {
+TEST(DeviceSelector, SupportsGoNamesOfUnicodeClasses) {
   expectTrue(
       {R"('é'.matches(r'^\p{Letter}$') && 'é'.matches(r'\p{LC}') && 'é'.matches(r'\p{latin}'))",
        R"('a'.matches(r'\p{ASCII}') && 'é'.matches(r'[0\P{ASCII}]') && '日'.matches(r'\p{^LC}'))",
        R"(r'\p{Letter}'.matches(r'^\Q\p{Letter}\E$'))"});
 }
 
-TEST(DeviceSelector, TakesLongSelectorsThatTheApiServerAccepts) {
+TEST(DeviceSelector, AcceptsLongSelectorsThatTheApiServerAccepts) {
   std::string uuids = "none";
   for (int i = 1000; i < 1200; ++i)
     uuids += "|GPU-" + std::to_string(i * 7919) + "f-6b1c-4d2e-9a3f-0123456" + std::to_string(i);
@@ -141,7 +141,7 @@ TEST(DeviceSelector, TakesLongSelectorsThatTheApiServerAccepts) {
   EXPECT_EQ(outcome(times(150, "1 + ") + "0 == 150"), "true");
 }
 
-TEST(DeviceSelector, NamesWhatItLacks) {
+TEST(DeviceSelector, ErrorNamesTheUnsupportedFeature) {
   const std::string lacks = "refused: Stowage does not support ";
   EXPECT_EQ(outcome("true || isURL('a')"), lacks + "the function isURL with 1 argument");
   EXPECT_EQ(outcome("ip.isCanonical('::1')"),
@@ -151,7 +151,7 @@ TEST(DeviceSelector, NamesWhatItLacks) {
   EXPECT_EQ(outcome("a.B{c: 1}"), lacks + "message literals");
 }
 
-TEST(DeviceSelector, RefusesMistakes) {
+TEST(DeviceSelector, RejectsInvalidExpressions) {
   for (const char* text :
        {"", "1 +", "(true", "true true", "'a", "'\\q'", "'\\ud800'", "'\xff'", "a = 1",
         "9223372036854775808", "0x", "1e999", "[1,,]", "{1}", "f(1,)", "a.`", "a.``"}) {
@@ -165,7 +165,7 @@ TEST(DeviceSelector, RefusesMistakes) {
             R"(refused: error parsing regexp: missing closing ): `\p{latin}(`)");
 }
 
-TEST(DeviceSelector, LimitsTheExpression) {
+TEST(DeviceSelector, RejectsExpressionsThatAreTooLongOrTooDeep) {
   EXPECT_EQ(outcome("true" + times(10236, " ")), "true");
   EXPECT_EQ(outcome("true" + times(10237, " ")),
             "refused: the expression has more than 10240 bytes");
@@ -178,7 +178,7 @@ TEST(DeviceSelector, LimitsTheExpression) {
             "refused: the regular expressions and constants are too large");
 }
 
-TEST(DeviceSelector, LimitsValues) {
+TEST(DeviceSelector, FailsIfAValueGrowsTooLarge) {
   const auto too_large = StartsWith("a value exceeds the limits");
   EXPECT_THAT(outcome("['a']" + times(17, ".map(x, x + x)") + " == []"), too_large);
   EXPECT_THAT(outcome("[[1]]" + times(14, ".map(x, x + x)") + " == []"), too_large);
@@ -186,7 +186,7 @@ TEST(DeviceSelector, LimitsValues) {
   EXPECT_THAT(outcome("['a']" + times(5, ".map(x, x.replace('', x))") + " == []"), too_large);
 }
 
-TEST(DeviceSelector, LimitsWork) {
+TEST(DeviceSelector, ExpensiveExpressionsRunOutOfSteps) {
   EXPECT_EQ(outcome(times(40, "[1, 2].all(x, ") + "true" + times(40, ")") + " || true"),
             "out of steps");
   EXPECT_EQ(outcome("[1]" + times(60, ".map(x, [x, x])") + ".all(x, x == x)"), "out of steps");
@@ -196,7 +196,7 @@ TEST(DeviceSelector, LimitsWork) {
   EXPECT_EQ(outcome(long_text + ".all(x, (x + x).contains(x + 'b'))"), "out of steps");
 }
 
-TEST(DeviceSelector, TooFewStepsNeverGiveAVerdict) {
+TEST(DeviceSelector, ReturnsNoResultIfItRunsOutOfSteps) {
   const auto selector =
       DeviceSelector::compile("'gpu.io' in device.attributes && isSemver('1.0.0')");
   std::int64_t left = 1000;

@@ -1,4 +1,5 @@
-// Claims of real drivers, and what the oracle in tests/conformance cannot compare.
+// Tests the allocator with the claims of real drivers, and in cases that tests/conformance cannot
+// compare with kube-scheduler.
 #include "unit/dra/cluster.h"
 
 namespace stowage::dra {
@@ -7,7 +8,7 @@ namespace {
 using namespace stowage::testing;
 using ::testing::HasSubstr;
 
-TEST(Allocator, AlignsAGpuWithANic) {
+TEST(Allocator, AllocatesAGpuAndANicOnTheSamePcieRoot) {
   Cluster cluster({nvidiaGpus("n1"), draNetNics("n1"), nvidiaComputeDomain("n1")});
   const auto nic = devicesOfClass(kDraNet, 1, "device.attributes['dra.net'].rdma");
   cluster.take(nic);
@@ -37,7 +38,7 @@ TEST(Allocator, TriesTheFullestSharedDeviceFirstIfAsked) {
   EXPECT_EQ(cluster.ask(exampleShare(30), {.verdict_only = true}), "");
 }
 
-TEST(Allocator, AShareHoldsADeviceThatIsNoLongerShared) {
+TEST(Allocator, AnAllocatedShareBlocksADeviceThatIsNoLongerShared) {
   Cluster cluster({nvidiaSharedGpus("n1")});
   auto request = devicesOfClass(kNvidiaGpu);
   request.capacity = {{"memory", quantity("1Gi")}};
@@ -46,7 +47,7 @@ TEST(Allocator, AShareHoldsADeviceThatIsNoLongerShared) {
   EXPECT_EQ(cluster.ask(request), "gpu-1");
 }
 
-TEST(Allocator, AdminAccessCanRepeatADeviceOfAnotherClaimOnly) {
+TEST(Allocator, AdminAccessCanReuseOnlyADeviceOfAnotherClaim) {
   const auto gpu = devicesOfClass(kExampleGpu);
   auto admin = devicesOfClass(kExampleGpu, 1, "device.attributes[device.driver].index == 1");
   admin.admin_access = true;
@@ -54,7 +55,7 @@ TEST(Allocator, AdminAccessCanRepeatADeviceOfAnotherClaimOnly) {
             "gpu-1 gpu-0 gpu-1");
 }
 
-TEST(Allocator, PassesOverDevicesWithAlphaFields) {
+TEST(Allocator, SkipsDevicesWithAlphaFields) {
   auto slice = nvidiaGpus("n1", 2);
   slice.devices[0].alpha_field = "compatibilityGroups";
   Cluster cluster({slice});
@@ -69,7 +70,7 @@ TEST(Allocator, PassesOverDevicesWithAlphaFields) {
   }
 }
 
-TEST(Allocator, FollowsTheVersionOfTheServer) {
+TEST(Allocator, BehaviourDependsOnTheKubernetesVersion) {
   Cluster cluster({nvidiaGpus("n1")});
   const auto gpu = devicesOfClass(kNvidiaGpu);
   const auto careless = devicesOfClass(kNvidiaGpu, 1, "device.attributes['a'].b");
@@ -87,7 +88,7 @@ TEST(Allocator, FollowsTheVersionOfTheServer) {
   EXPECT_EQ(cluster.last.allocations.at(0).config.size(), 2);
 }
 
-TEST(Allocator, FindsWholeCoresAmongManyThreadsOfWhichSomeAreInUse) {
+TEST(Allocator, AllocatesWholeCoresAmongManyPartlyUsedCpuThreads) {
   for (const int half_used : {1, 100}) {
     auto slice = exampleGpus("n1", 384);
     for (std::size_t i = 0; i < slice.devices.size(); ++i)
@@ -106,7 +107,7 @@ TEST(Allocator, FindsWholeCoresAmongManyThreadsOfWhichSomeAreInUse) {
   }
 }
 
-TEST(Allocator, CompilingAPatternCostsSteps) {
+TEST(Allocator, CompilingARegularExpressionUsesTheStepBudget) {
   Cluster cluster({nvidiaGpus("n1")});
   auto claim = deviceClaim({devicesOfClass(kNvidiaGpu)});
   claim.requests[0].alternatives[0].selectors = {{"device.driver.matches('(x?){500}')"}};
@@ -116,7 +117,7 @@ TEST(Allocator, CompilingAPatternCostsSteps) {
   EXPECT_GT(first - cluster.last.steps, 20'000);
 }
 
-TEST(Allocator, NamesWhatItDoesNotSupport) {
+TEST(Allocator, ErrorNamesTheUnsupportedPartOfAClaim) {
   Cluster cluster({nvidiaGpus("n1")});
   auto claim = deviceClaim({devicesOfClass(kNvidiaGpu)});
   auto& request = claim.requests[0].alternatives[0];
@@ -141,7 +142,7 @@ TEST(Allocator, NamesWhatItDoesNotSupport) {
   expect_refusal("unsupported request type");
 }
 
-TEST(Allocator, CountsTheDevicesOfARequest) {
+TEST(Allocator, CountsDevicesByWhyARequestCannotUseThem) {
   auto gpus = nvidiaGpus("n1");
   gpus.devices[7].attributes.clear();
   gpus.devices[6].capacity[0].value = quantity("16Gi");

@@ -1,4 +1,4 @@
-// Cluster: an inventory with the classes of the real drivers, and short ways to ask it.
+// An inventory that has the DeviceClasses of real drivers, with helpers to allocate from it.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -21,7 +21,7 @@ struct Cluster {
     return inventory.set(object.meta.name, std::make_shared<const T>(object));
   }
 
-  // The names of the devices, or why there are none.
+  // Returns the names of the allocated devices, or the reason why the allocation failed.
   std::string ask(const std::vector<kubeapi::DeviceClaim>& specs,
                   const AllocateOptions& options = {}, std::string_view node = "n1") {
     using enum AllocateResult::Outcome;

@@ -17,7 +17,7 @@ std::string text(const AffectedNodes& nodes) {
   return names;
 }
 
-TEST(Inventory, ReportsOnlyTheNodesThatAChangeConcerns) {
+TEST(Inventory, ReportsOnlyTheNodesThatAChangeAffects) {
   Cluster cluster({nvidiaGpus("n2", 2)});
   auto slice = nvidiaSharedGpus("n1");
   EXPECT_EQ(text(cluster.set(slice)), "n1");
@@ -43,7 +43,7 @@ TEST(Inventory, ReportsOnlyTheNodesThatAChangeConcerns) {
   EXPECT_EQ(text(cluster.set(slice)), "all");
 }
 
-TEST(Inventory, FindsDevicesCapacityAndCountersThatAreGivenTwice) {
+TEST(Inventory, DetectsDevicesCapacityAndCountersThatAreAllocatedTwice) {
   const auto conflict = [](const auto& ours, const auto& theirs) {
     Cluster cluster(nvidiaDynamicMig("n1", 1));
     cluster.set(exampleGpus("n1", 1, true));
@@ -93,7 +93,7 @@ std::string localDevices(const Inventory& inventory, const char* node) {
   return all;
 }
 
-TEST(Inventory, CountsTheDevicesThatNameANode) {
+TEST(Inventory, UsageIncludesOnlyDevicesThatAreLocalToTheNode) {
   auto everywhere = draNetNics("rack");
   everywhere.nodes = {{}, {}, true};
   Cluster cluster({exampleGpus("n1", 1, true), nvidiaGpus("n1", 2), nvidiaGpus("n2"), everywhere});
@@ -103,7 +103,7 @@ TEST(Inventory, CountsTheDevicesThatNameANode) {
   EXPECT_EQ(localDevices(cluster.inventory, "n1"), "gpu.example.com 700;gpu.nvidia.com 0 0;");
 }
 
-// Random changes, and what is left of them.
+// Applies random changes to an inventory, and tracks the objects that exist afterwards.
 struct History {
   explicit History(std::uint64_t seed) : rng(seed) {
     choices.push_back(exampleGpus("n1", 2, true));

@@ -1,4 +1,4 @@
-// The decoders and encoders of resource.k8s.io/v1, on the seeds of their fuzz target.
+// Tests the decoders and encoders of resource.k8s.io/v1 with the seed corpus of their fuzz target.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -31,7 +31,7 @@ json inSnapshot(const json& object) {
   return json::parse(text);
 }
 
-TEST(DeviceObjects, AClaimWithAnyValidParametersIsDecodedWhole) {
+TEST(DeviceObjects, DecodesAClaimWhoseParametersAreUnusualButValidJson) {
   const std::string deep = std::string(70, '[') + std::string(70, ']');
   for (const std::string& value :
        {std::string("18446744073709551616"), deep, std::string(R"("\ud800")")}) {
@@ -55,7 +55,7 @@ TEST(DeviceObjects, SlicesAndRulesKeepEveryField) {
     EXPECT_EQ(inSnapshot<DeviceTaintRule>(seed(name)), seed(name));
 }
 
-TEST(DeviceObjects, SnapshotsKeepTheFieldsOf138) {
+TEST(DeviceObjects, SnapshotsKeepTheFieldsAddedInKubernetes138) {
   json slice = seed("slice");
   slice["spec"]["skipNodeOperations"] = {"*"};
   slice["spec"]["devices"][0]["attributes"] = json::parse(R"({"a": {"ints": [0, -1]},
@@ -77,7 +77,7 @@ TEST(DeviceObjects, SnapshotsLoseOnlyOpaqueParameters) {
   EXPECT_EQ(inSnapshot<ResourceClaim>(seed("claim")), claim);
 }
 
-TEST(DeviceObjects, AWrittenAllocationHasItsParameters) {
+TEST(DeviceObjects, AnEncodedAllocationIncludesItsOpaqueParameters) {
   const auto claim = decoded<ResourceClaim>(seed("claim"));
   std::string text;
   JsonOut out(text);
@@ -86,7 +86,7 @@ TEST(DeviceObjects, AWrittenAllocationHasItsParameters) {
   EXPECT_TRUE(decoded<ResourceClaimTemplate>(seed("template")).spec == claim.spec);
 }
 
-TEST(DeviceObjects, SnapshotsRememberAlphaFields) {
+TEST(DeviceObjects, SnapshotsRecordThatAnAlphaFieldWasSet) {
   for (const char* path : {"/spec/devices/0/consumesCounters/0/counters/cores/valueFrom",
                            "/spec/devices/0/nodeAllocatableResources",
                            "/spec/devices/0/consumesCounters/0/compatibilityGroups"}) {

@@ -1,4 +1,5 @@
-// No claim may hold up the scheduling thread, and ordinary ones must get their answer.
+// The allocator has a budget of steps so that no claim can block the scheduling thread. Ordinary
+// claims must get a result within that budget.
 #include "base/rng.h"
 #include "unit/dra/cluster.h"
 
@@ -9,7 +10,7 @@ using namespace stowage::testing;
 
 constexpr AllocateOptions kFewSteps{.steps = kStepsOnNode / 10};
 
-TEST(Steps, TooManyDevicesFailAtOnce) {
+TEST(Steps, RequestsForTooManyDevicesFailQuickly) {
   const auto gpu = devicesOfClass(kNvidiaGpu);
   EXPECT_EQ(Cluster({nvidiaGpus("n1", 20)}).ask(devicesOfClass(kNvidiaGpu, 21), {.steps = 2000}),
             "no devices");
@@ -22,7 +23,7 @@ TEST(Steps, TooManyDevicesFailAtOnce) {
             "no devices");
 }
 
-TEST(Steps, ImpossiblePartitionsFailAtOnce) {
+TEST(Steps, ImpossiblePartitionRequestsFailQuickly) {
   const auto small = migPartitions("1g.5gb");
   auto apart = deviceClaim({migPartitions("1g.5gb", 9)});
   apart.constraints = {{{}, {}, kParentUuid}};
@@ -36,7 +37,7 @@ TEST(Steps, ImpossiblePartitionsFailAtOnce) {
   EXPECT_EQ(Cluster({nvidiaStaticMig("n1")}).ask({apart}, kFewSteps), "no devices");
 }
 
-TEST(Steps, MixesOfPartitionsOnOneGpuGetAnAnswer) {
+TEST(Steps, MixedPartitionsOnOneGpuStayWithinTheBudget) {
   const std::vector<std::string> profiles = {"1g.5gb",  "1g.5gb",  "1g.5gb", "1g.10gb",
                                              "2g.10gb", "3g.20gb", "4g.20gb"};
   Cluster cluster(nvidiaDynamicMig("n1"));
@@ -66,7 +67,7 @@ TEST(Steps, SelectorsRunOnceForEachDevice) {
   EXPECT_EQ(cluster.ask(last, {.steps = 5 * 2000}), "gpu-1999");
 }
 
-TEST(Steps, RunningOutAtAnyPointLeavesNoWrongResult) {
+TEST(Steps, RunningOutOfStepsDoesNotCorruptLaterResults) {
   const auto claim = deviceClaim({migPartitions("3g.20gb"), migPartitions("4g.20gb")}, kParentUuid);
   const auto slices = nvidiaDynamicMig("n1", 1);
   Cluster first(slices);
@@ -79,7 +80,7 @@ TEST(Steps, RunningOutAtAnyPointLeavesNoWrongResult) {
   }
 }
 
-TEST(Steps, HardAndHugeClaimsRunOutOfSteps) {
+TEST(Steps, HardOrHugeClaimsExhaustTheStepBudget) {
   Cluster cluster({exampleGpus("n1", 12, true), nvidiaGpus("n1", 1)});
   std::vector<kubeapi::DeviceSubRequest> bins;
   for (int i = 0; i < 13; ++i) bins.push_back(exampleShare(51 + i));
@@ -91,7 +92,7 @@ TEST(Steps, HardAndHugeClaimsRunOutOfSteps) {
   EXPECT_EQ(cluster.ask(std::vector(2000, deviceClaim({admin}))), "out of steps");
 }
 
-TEST(Steps, OldSelectorsAreForgotten) {
+TEST(Steps, OldSelectorsAreEvictedFromTheCache) {
   Cluster cluster({exampleGpus("n1")});
   const std::size_t before = Symbol::liveCount();
   for (int i = 0; i < 2000; ++i) {

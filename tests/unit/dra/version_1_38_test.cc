@@ -1,4 +1,4 @@
-// What the allocator has gained with Kubernetes 1.38.
+// Tests the allocator features that were added in Kubernetes 1.38.
 #include "unit/dra/cluster.h"
 
 namespace stowage::dra {
@@ -36,7 +36,7 @@ TEST(ListAttributes, AreDistinctIfTheyDoNotOverlap) {
   EXPECT_EQ(cluster.ask({claim}), "gpu-0 gpu-2");
 }
 
-TEST(ListAttributes, DoNotMakeAHopelessSearchTryEveryCombination) {
+TEST(ListAttributes, AnImpossibleMatchFailsWithoutTryingEveryCombination) {
   std::vector<std::vector<int>> lists;
   for (int i = 0; i < 60; ++i) lists.push_back({i % 4, (i + 1) % 4});
   Cluster cluster({gpusOnNumaNodes(lists)});
@@ -44,7 +44,7 @@ TEST(ListAttributes, DoNotMakeAHopelessSearchTryEveryCombination) {
             "no devices");
 }
 
-TEST(OptionalNodeOperations, NeedANodeThatDeclaresThem) {
+TEST(OptionalNodeOperations, RequireANodeThatDeclaresTheFeature) {
   auto slice = exampleGpus("n1", 1);
   Cluster cluster({slice});
   slice.skip_node_operations = {"*"};
@@ -69,7 +69,7 @@ TEST(Allocator, Since138AdminAccessNeedsNoFreeCapacity) {
   EXPECT_EQ(cluster.ask(monitor), "gpu-0");
 }
 
-TEST(Allocator, Since138ACapacityMayBeNamedWithTheDriversDomain) {
+TEST(Allocator, Since138ACapacityNameMayIncludeTheDriversDomain) {
   Cluster cluster({exampleGpus("n1", 1, true)});
   auto request = devicesOfClass(kExampleGpu);
   request.capacity = {{"gpu.example.com/memory", quantity("1Gi")}};

@@ -16,16 +16,16 @@ constexpr std::int64_t kMost = std::numeric_limits<std::int64_t>::max();
 struct Case {
   std::string name;
   std::vector<Amount> allocatable;
-  Requests there;  // the pods on the node
+  Requests there;  // the total requests of the pods on the node
   Requests pod;
   std::vector<WeightedResource> resources;
   std::int64_t most;
   std::int64_t least;
 };
 
-// The expected values are worked out by hand from upstream's rules (floor per resource, floor of
-// the weighted mean).
-TEST(AllocatedScores, AreTheIntegersOfUpstream) {
+// The expected values follow from upstream's rules: each resource's score is rounded down, and so
+// is the weighted mean.
+TEST(AllocatedScores, MatchUpstreamsIntegerArithmetic) {
   ClusterState names;
   const ResourceId gpu = names.acquireResource("nvidia.com/gpu");
   const std::vector<WeightedResource> both = {{kCpu, 1}, {kMemory, 1}};

@@ -18,7 +18,7 @@ constexpr std::int64_t kMost = std::numeric_limits<std::int64_t>::max();
 
 Requests requestsOf(std::vector<Amount> amounts) { return Requests{.amounts = std::move(amounts)}; }
 
-TEST(ClusterState, StartsWithTheFourDimensionsOfEveryCluster) {
+TEST(ClusterState, StartsWithTheFourStandardResources) {
   const ClusterState state;
   ASSERT_EQ(state.resources(), 4U);
   EXPECT_EQ(state.resourceName(kCpu).view(), "cpu");
@@ -45,7 +45,7 @@ TEST(ClusterState, PlacingAndRemovingAPodLeavesTheNodeAsItWas) {
   EXPECT_EQ(state.nonZeroMemory(node), 0);
 }
 
-TEST(ClusterState, HugeDemandsSaturateWhenReadAndComeBackExactly) {
+TEST(ClusterState, HugeRequestsSaturateAndAreSubtractedExactly) {
   ClusterState state;
   const NodeIndex node = state.addNode("a");
   state.setAllocatable(node, std::vector<Amount>{{kCpu, 1000}});
@@ -73,7 +73,7 @@ TEST(ClusterState, NegativeAmountsCountAsZero) {
   EXPECT_EQ(state.requested(kMemory, node), 0);
 }
 
-TEST(ClusterState, AllocatableThatIsNotNamedAnyMoreBecomesZero) {
+TEST(ClusterState, AResourceMissingFromAllocatableBecomesZero) {
   ClusterState state;
   const NodeIndex node = state.addNode("a");
   state.setAllocatable(node, std::vector<Amount>{{kCpu, 5}, {kMemory, 6}});
@@ -82,7 +82,7 @@ TEST(ClusterState, AllocatableThatIsNotNamedAnyMoreBecomesZero) {
   EXPECT_EQ(state.allocatable(kMemory, node), 7);
 }
 
-TEST(ClusterState, LowestSlotOfARemovedNodeIsUsedAgainAndIsEmpty) {
+TEST(ClusterState, ANewNodeReusesTheLowestFreeSlotAndStartsEmpty) {
   ClusterState state;
   for (const char* name : {"a", "b", "c"}) {
     const NodeIndex node = state.addNode(name);
@@ -103,7 +103,7 @@ TEST(ClusterState, LowestSlotOfARemovedNodeIsUsedAgainAndIsEmpty) {
   EXPECT_EQ(state.findNode("d"), 0U);
 }
 
-TEST(ClusterState, ANodeThatIsAddedTwiceKeepsItsSlotAndItsSums) {
+TEST(ClusterState, ANodeThatIsAddedTwiceKeepsItsSlotAndResources) {
   ClusterState state;
   const NodeIndex node = state.addNode("a");
   state.setAllocatable(node, std::vector<Amount>{{kCpu, 9}});
@@ -112,7 +112,7 @@ TEST(ClusterState, ANodeThatIsAddedTwiceKeepsItsSlotAndItsSums) {
   EXPECT_EQ(state.nodeCount(), 1U);
 }
 
-TEST(ClusterState, DimensionsAreSharedByNameAndGivenBackWithTheirLastReference) {
+TEST(ClusterState, ResourceIdsAreSharedByNameAndFreedWithTheLastReference) {
   ClusterState state;
   const ResourceId gpu = state.acquireResource("example.com/gpu");
   EXPECT_EQ(gpu, kFirstScalar);
@@ -124,7 +124,7 @@ TEST(ClusterState, DimensionsAreSharedByNameAndGivenBackWithTheirLastReference) 
   EXPECT_EQ(state.acquireResource("example.com/fpga"), gpu);
 }
 
-TEST(ClusterState, ThousandsOfNamesThatComeAndGoUseOneColumn) {
+TEST(ClusterState, ThousandsOfShortLivedResourcesReuseOneId) {
   ClusterState state;
   state.addNode("a");
   for (int i = 0; i < 10000; ++i) {
@@ -133,7 +133,7 @@ TEST(ClusterState, ThousandsOfNamesThatComeAndGoUseOneColumn) {
   EXPECT_EQ(state.resources(), std::size_t{kFirstScalar} + 1);
 }
 
-TEST(ClusterState, AColumnInUseOutlivesItsLastRelease) {
+TEST(ClusterState, AReleasedResourceIdIsKeptWhileANodeOrPodUsesIt) {
   ClusterState state;
   const NodeIndex a = state.addNode("a");
   const ResourceId gpu = state.acquireResource("example.com/gpu");
@@ -148,7 +148,7 @@ TEST(ClusterState, AColumnInUseOutlivesItsLastRelease) {
   EXPECT_TRUE(state.resourceName(gpu).empty());
 }
 
-TEST(ClusterState, RemovingTheLastNodeThatOffersAColumnGivesItBack) {
+TEST(ClusterState, RemovingTheLastNodeWithAResourceFreesItsId) {
   ClusterState state;
   const NodeIndex a = state.addNode("a");
   const ResourceId gpu = state.acquireResource("example.com/gpu");
@@ -176,7 +176,7 @@ TEST(ClusterState, ReportsExactlyTheNodesThatChangedSinceAVersion) {
   EXPECT_THAT(changed, ElementsAre(c, a, a, b));
 }
 
-TEST(ClusterState, ReportsChangesWhereverTheyLieInItsLog) {
+TEST(ClusterState, ReportsChangesAtEveryPositionOfTheChangeLog) {
   ClusterState state;
   const NodeIndex a = state.addNode("a");
   const NodeIndex b = state.addNode("b");
@@ -189,7 +189,7 @@ TEST(ClusterState, ReportsChangesWhereverTheyLieInItsLog) {
   }
 }
 
-TEST(ClusterState, SaysWhenTheChangeLogDoesNotReachBack) {
+TEST(ClusterState, ChangedSinceFailsForAVersionOutsideTheChangeLog) {
   ClusterState state;
   const NodeIndex a = state.addNode("a");
   const std::uint64_t then = state.version();

@@ -1,5 +1,5 @@
-// selectByHash: how many keys move, and how even the load is. The figures are those of
-// docs/reference/scores.md.
+// Tests how many keys selectByHash moves and how evenly it spreads the load. The expected figures
+// are documented in docs/reference/scores.md.
 #include "placement/consistent_hash/consistent_hash.h"
 
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@
 namespace stowage::placement {
 namespace {
 
-// Nodes, and where each of many keys with one pod is placed.
+// A set of nodes on which a test places one pod for each of many keys.
 class Ring {
  public:
   Ring(std::size_t nodes, double epsilon) : epsilon_(epsilon) {
@@ -29,7 +29,7 @@ class Ring {
     std::erase_if(nodes_, [&](const HashedNode& node) { return node.node == name; });
   }
 
-  // Places the keys 0, 1, ... from the start. Returns the node of each.
+  // Empties all nodes, places the keys 0, 1, ... and returns the node of each key.
   std::vector<NodeIndex> place(std::size_t keys) {
     for (HashedNode& node : nodes_) node.load = 0;
     mean_ = static_cast<double>(keys) / capacity();
@@ -43,7 +43,7 @@ class Ring {
     nodeOf(selected).load += 1;
     return selected;
   }
-  // Load for each unit of capacity, of the fullest node, in means.
+  // Returns the highest load per unit of capacity on any node, as a multiple of the mean.
   [[nodiscard]] double largestLoad() const {
     double largest = 0;
     for (const HashedNode& node : nodes_) largest = std::max(largest, node.load / node.capacity);
@@ -68,7 +68,7 @@ class Ring {
 constexpr std::size_t kNodes = 100;
 constexpr std::size_t kKeys = 200 * kNodes;
 
-// Keys that are placed elsewhere once the node has left, for each key that was there.
+// Removes a node. Returns the number of keys that move, divided by the number that the node had.
 double movedWithout(NodeIndex lost, double epsilon) {
   Ring ring(kNodes, epsilon);
   const std::vector<NodeIndex> before = ring.place(kKeys);
@@ -86,10 +86,10 @@ TEST(ConsistentHash, RemovingANodeMovesItsOwnKeysAndHardlyAnyOther) {
   double sum = 0;
   for (const NodeIndex lost : {0, 17, 42, 63, 99}) sum += movedWithout(lost, 0.10);
   EXPECT_LE(sum / 5, 1.06);
-  EXPECT_EQ(movedWithout(5, 100), 1);  // without a cap
+  EXPECT_EQ(movedWithout(5, 100), 1);  // this epsilon disables the load cap
 }
 
-TEST(ConsistentHash, KeysFollowTheCapacityOfNodes) {
+TEST(ConsistentHash, KeysAreDistributedInProportionToCapacity) {
   Ring ring(kNodes, 100);
   for (std::size_t node = 0; node < kNodes; node += 2) ring.setCapacity(node, 3);
   const std::vector<NodeIndex> places = ring.place(kKeys);
@@ -98,7 +98,7 @@ TEST(ConsistentHash, KeysFollowTheCapacityOfNodes) {
   EXPECT_NEAR(static_cast<double>(large) / kKeys, 0.75, 0.01);
 }
 
-TEST(ConsistentHash, TheCapFollowsTheCapacityOfNodes) {
+TEST(ConsistentHash, TheLoadCapIsProportionalToCapacity) {
   Ring ring(kNodes, 0.05);
   for (std::size_t node = 0; node < kNodes; ++node) {
     ring.setCapacity(node, 1 + static_cast<double>(node % 4));
@@ -107,10 +107,11 @@ TEST(ConsistentHash, TheCapFollowsTheCapacityOfNodes) {
   EXPECT_LE(ring.largestLoad(), 1.05);
 }
 
-// Ten replicas have one key: they fill the first nodes of its order.
-TEST(ConsistentHash, PodsOfOneKeyFillTheNodesOfItsOrder) {
+// Ten replicas share a key, so they fill nodes up to the load cap in the order of that key's
+// ranking.
+TEST(ConsistentHash, PodsWithOneKeyFillNodesInRankOrder) {
   Ring ring(10, 0.5);
-  ring.place(40);  // 4 pods on each node in the mean, so at most 6
+  ring.place(40);  // the mean is 4 pods per node, so the cap is 6
   Ring empty(10, 0.5);
   empty.place(0);
   std::vector<HashedNode> order;
@@ -126,7 +127,7 @@ TEST(ConsistentHash, PodsOfOneKeyFillTheNodesOfItsOrder) {
   }
 }
 
-TEST(ConsistentHash, NodesThatGoFirstDoSoIfTheyHaveRoom) {
+TEST(ConsistentHash, TheReplacedPodsNodeIsSelectedOnlyIfItIsBelowTheLoadCap) {
   const HashedPod pod{.key_hash = 7, .size = 1};
   const HashLimits limits{.epsilon = 0.1, .mean_load = 100};
   std::vector<HashedNode> nodes(20);
@@ -144,14 +145,14 @@ TEST(ConsistentHash, NodesThatGoFirstDoSoIfTheyHaveRoom) {
   }
 }
 
-TEST(ConsistentHash, SelectsTheEmptiestNodeIfNoneHasRoom) {
+TEST(ConsistentHash, SelectsTheLeastLoadedNodeIfAllExceedTheLoadCap) {
   const std::vector<HashedNode> nodes = {{.node = 1, .name_hash = 1, .capacity = 4, .load = 40},
                                          {.node = 2, .name_hash = 2, .capacity = 1, .load = 9}};
   EXPECT_EQ(selectByHash(nodes, {.key_hash = 1, .size = 1}, {.epsilon = 0, .mean_load = 1}), 2U);
   EXPECT_EQ(selectByHash({}, {}, {}), kNoNode);
 }
 
-// Another value would send every pod to another node after an upgrade of Stowage.
+// If the hash changed, an upgrade of Stowage would send every pod to a different node.
 TEST(TextHash, IsTheSameInEveryVersion) {
   EXPECT_EQ(hashOfText(""), 0x2d06800538d394c2ULL);
   EXPECT_EQ(hashOfText("node-1"), 986463002654245765ULL);

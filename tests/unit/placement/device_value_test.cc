@@ -9,7 +9,7 @@ double worth(const DeviceValue& value, std::int32_t free) {
   return static_cast<double>(value.of(free)) / DeviceValue::kWhole;
 }
 
-TEST(DeviceValue, WhatNoPodCanUseIsWorthNothing) {
+TEST(DeviceValue, ARemainderThatNoPodCanUseHasNoValue) {
   const DeviceValue value(1000, {{810, 100}, {470, 100}, {320, 100}, {1000, 50}});
   EXPECT_NEAR(worth(value, 190), 0, 1e-5);
   EXPECT_NEAR(worth(value, 810), 1, 1e-5) << "nobody can use the other 190";
@@ -18,21 +18,21 @@ TEST(DeviceValue, WhatNoPodCanUseIsWorthNothing) {
   EXPECT_NEAR(worth(value, 1000), 1, 1e-5);
 }
 
-TEST(DeviceValue, ASmallShareIsWorthWhatItFillsUp) {
-  // There are more holes of 190 than pods that fit into them: the small pods cost nothing.
+TEST(DeviceValue, ASmallRemainderHasValueOnlyIfManyPodsFitIt) {
+  // Large pods leave more gaps of 190 shares than small pods can fill, so a gap has no value.
   const DeviceValue rare(1000, {{810, 100}, {190, 10}});
   EXPECT_NEAR(worth(rare, 190), 0, 1e-5);
   const DeviceValue frequent(1000, {{810, 10}, {190, 1000}});
   EXPECT_NEAR(worth(frequent, 190), 0.2, 1e-5);
 }
 
-TEST(DeviceValue, WithoutDemandAPartIsWorthItsShare) {
+TEST(DeviceValue, WithoutDemandTheValueIsProportionalToTheFreeShare) {
   EXPECT_NEAR(worth(DeviceValue(1000, {}), 250), 0.25, 1e-5);
   EXPECT_NEAR(worth(DeviceValue(1, {{1, 5}}), 1), 1, 1e-5);
   EXPECT_NEAR(worth(DeviceValue(1000, {{5000, 3}, {0, 2}}), 500), 0.5, 1e-5) << "no such shares";
 }
 
-TEST(DeviceValue, ManySizesKeepItBoundedAndMonotone) {
+TEST(DeviceValue, StaysBoundedAndMonotonicWithManyRequestSizes) {
   std::vector<DeviceValue::Demand> demand;
   for (std::int32_t shares = 1; shares <= 1000; ++shares) {
     demand.push_back({shares, static_cast<std::uint64_t>(1 + shares * 7919 % 97)});

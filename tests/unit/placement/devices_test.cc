@@ -14,7 +14,7 @@ std::vector<std::int32_t> freeOn(const Devices& devices) {
   return {free.begin(), free.end()};
 }
 
-TEST(Devices, AShareFitsOnOneDeviceOnly) {
+TEST(Devices, AShareMustFitOnASingleDevice) {
   Devices devices(kGpu, 1000);
   devices.setCount(0, 2);
   devices.take(0, 500, 0);
@@ -35,7 +35,7 @@ TEST(Devices, AShareTakesTheFullestDeviceThatHasRoomUnlessOneIsNamed) {
   EXPECT_EQ(freeOn(devices), (std::vector<std::int32_t>{800, 100, 1000}));
 }
 
-TEST(Devices, WholeDevicesAreTakenWhereNothingSharesThemAndComeBack) {
+TEST(Devices, WholeDeviceRequestsTakeUnsharedDevicesAndReleaseThem) {
   Devices devices(kGpu, 1000);
   devices.setCount(0, 3);
   const DeviceSet share = devices.take(0, 400, 1);

@@ -1,4 +1,4 @@
-// PackingScore alone. What it does in a scheduler is in scheduling/packing_plugin_test.cc.
+// Tests PackingScore in isolation. scheduling/packing_plugin_test.cc tests it inside a scheduler.
 #include "placement/packing/packing.h"
 
 #include <gtest/gtest.h>
@@ -24,7 +24,8 @@ Requests pod(std::int64_t cpu, std::int64_t memory) {
   return Requests{{{kCpu, cpu}, {kMemory, memory}}, cpu, memory};
 }
 
-// All pods are workload pods, and only arrivals are typical. A core has 1,000 units, as a GiB has.
+// Minimal cluster facts: every pod is a workload pod, and the typical pods come only from
+// arrived(). A core and a GiB of memory are both 1,000 units.
 class BareFacts final : public ClusterFacts {
  public:
   BareFacts(const ClusterState& state, ResourceId gpu) : state_(state), gpu_(gpu) {}
@@ -59,7 +60,7 @@ class PackingTest : public testing::Test {
         node, std::vector<Amount>{{kCpu, cpu}, {kMemory, memory}, {kPods, 100}, {gpu_, gpus}});
     return node;
   }
-  // A score that knows these pods as typical.
+  // Returns a score that treats the given pods as the cluster's typical pods.
   std::unique_ptr<PackingScore> scoreFor(const std::vector<Requests>& typical,
                                          PackingMode mode = PackingMode::kConsolidate,
                                          const Devices* devices = nullptr) {
@@ -76,7 +77,7 @@ class PackingTest : public testing::Test {
   BareFacts facts_{state_, gpu_};
 };
 
-TEST_F(PackingTest, TheExampleOfTheManual) {
+TEST_F(PackingTest, MatchesTheExampleInTheManual) {
   const NodeIndex a = addNode(16000, 64000);
   const NodeIndex b = addNode(16000, 64000);
   state_.place(a, pod(12000, 16000));
@@ -90,14 +91,14 @@ TEST_F(PackingTest, TheExampleOfTheManual) {
   EXPECT_NEAR(on_b.fullness, -67, 1);
 }
 
-TEST_F(PackingTest, FragmentationIsWhatCopiesOfTypicalPodsLeaveOver) {
-  const NodeIndex node = addNode(4000, 16000);  // the mean node: 1,000 thousandths
+TEST_F(PackingTest, FragmentationIsTheCapacityThatTypicalPodsCannotFill) {
+  const NodeIndex node = addNode(4000, 16000);  // terms are in thousandths of this node
   const auto score = scoreFor({pod(1000, 4000)}, PackingMode::kPack);
   EXPECT_NEAR(score->terms(node, pod(1000, 4000)).fragmentation, 0, 0.1);
   EXPECT_NEAR(score->terms(node, pod(500, 2000)).fragmentation, 125, 0.1) << "half a pod is left";
 }
 
-TEST_F(PackingTest, NodesInUseComeBeforeEmptyOnesAndFullerOnesBeforeOthers) {
+TEST_F(PackingTest, PrefersUsedNodesToEmptyOnesAndFullerNodesToEmptierOnes) {
   const NodeIndex empty = addNode(16000, 64000);
   const NodeIndex used = addNode(16000, 64000);
   const NodeIndex fuller = addNode(16000, 64000);
@@ -109,7 +110,7 @@ TEST_F(PackingTest, NodesInUseComeBeforeEmptyOnesAndFullerOnesBeforeOthers) {
   EXPECT_GT(score->score(fuller, requests), score->score(used, requests));
 }
 
-TEST_F(PackingTest, APodTakesTheExactFit) {
+TEST_F(PackingTest, PrefersTheNodeThatThePodFillsExactly) {
   const NodeIndex emptier = addNode(16000, 64000);
   const NodeIndex exact = addNode(16000, 64000);
   const Requests requests = pod(4000, 15000);
@@ -118,7 +119,7 @@ TEST_F(PackingTest, APodTakesTheExactFit) {
   EXPECT_GT(score->score(exact, requests), score->score(emptier, requests));
 }
 
-TEST_F(PackingTest, TheSmallestNodeIsOpenedUntilPodsWillFillALargerOne) {
+TEST_F(PackingTest, PrefersASmallEmptyNodeUntilDemandWouldFillALargeOne) {
   const Requests requests = pod(1000, 4000);
   for (int i = 0; i < 40; ++i) addNode(16000, 64000);
   const NodeIndex large = 20;
@@ -130,7 +131,7 @@ TEST_F(PackingTest, TheSmallestNodeIsOpenedUntilPodsWillFillALargerOne) {
   EXPECT_GT(score->score(large, requests), score->score(small, requests));
 }
 
-TEST_F(PackingTest, APodLeavesTheCpuThatFreeGpusNeed) {
+TEST_F(PackingTest, PenalisesTakingTheCpuThatFreeGpusNeed) {
   const NodeIndex used = addNode(96000, 384000, 8);
   const NodeIndex empty = addNode(192000, 768000, 8);
   for (int i = 0; i < 4; ++i) state_.place(used, gpuPod(10000, 1));
@@ -143,7 +144,7 @@ TEST_F(PackingTest, APodLeavesTheCpuThatFreeGpusNeed) {
   EXPECT_EQ(score->terms(empty, pod(50000, 200000)).stranding, 0);
 }
 
-TEST_F(PackingTest, ValuesLessThanAQuantumApartAreEqual) {
+TEST_F(PackingTest, ScoresLessThanAQuantumApartAreEqual) {
   const NodeIndex a = addNode(100000, 400000);
   const NodeIndex b = addNode(100000, 400000);
   const Requests requests = pod(1000, 4000);
@@ -158,7 +159,7 @@ TEST_F(PackingTest, ValuesLessThanAQuantumApartAreEqual) {
   EXPECT_EQ(coarse.score(b, requests), coarse.score(a, requests));
 }
 
-TEST_F(PackingTest, AShareGoesWhereTheRestOfTheDeviceStaysUseful) {
+TEST_F(PackingTest, AGpuShareGoesWhereTheRemainderFitsTypicalPods) {
   Devices devices(gpu_, 1000);
   const NodeIndex half_free = addNode(64000, 256000, 4000);
   const NodeIndex barely = addNode(64000, 256000, 4000);
@@ -174,8 +175,9 @@ TEST_F(PackingTest, AShareGoesWhereTheRestOfTheDeviceStaysUseful) {
   EXPECT_GT(score->score(barely, most), score->score(half_free, most));
 }
 
-TEST_F(PackingTest, NodesThatFewPodsNeedStayFreeForThem) {
-  // One node in ten takes the pods of 90 cores, and more will come than it has room for.
+TEST_F(PackingTest, KeepsScarceNodesFreeForThePodsThatNeedThem) {
+  // Only one of the ten nodes can run a pod of 90 cores, and more such pods are expected than fit
+  // on it.
   for (int i = 0; i < 10; ++i) addNode(i == 0 ? 96000 : 64000, 384000, 8);
   std::vector<Requests> typical(13, gpuPod(6000, 1));
   typical.push_back(gpuPod(90000, 8));
@@ -185,7 +187,7 @@ TEST_F(PackingTest, NodesThatFewPodsNeedStayFreeForThem) {
   }
 }
 
-TEST_F(PackingTest, EmptyNodesHaveTheirOwnScoresHoweverManyKindsThereAre) {
+TEST_F(PackingTest, CachedScoresOfEmptyNodesAreCorrectWithManyNodeSizes) {
   for (int i = 0; i < 200; ++i) addNode(4000 + 500 * (i / 2), 16000, i % 4);
   const std::vector<Requests> pods = {pod(1000, 4000), pod(3000, 1000)};
   const auto all = scoreFor(pods);
@@ -195,7 +197,7 @@ TEST_F(PackingTest, EmptyNodesHaveTheirOwnScoresHoweverManyKindsThereAre) {
   }
 }
 
-TEST_F(PackingTest, SnapshotIsTakenAnewAsPodsArriveAndWhenTheClusterChanges) {
+TEST_F(PackingTest, SnapshotIsRenewedAsPodsArriveAndWhenTheClusterChanges) {
   for (int i = 0; i < 128; ++i) addNode(4000, 8000);
   PackingScore score(state_, facts_, {.window = 128});
   EXPECT_TRUE(score.renewIfStale()) << "there is none yet";
@@ -215,9 +217,9 @@ TEST_F(PackingTest, SnapshotIsTakenAnewAsPodsArriveAndWhenTheClusterChanges) {
   EXPECT_TRUE(score.renewIfStale()) << "the first GPU";
 }
 
-// Amounts from nothing to the largest there is: no undefined behaviour (the sanitizers watch), and
-// the remembered terms equal those of a score that remembers nothing.
-RC_GTEST_PROP(PackingProperty, AnyAmountsGiveTheSameScoreWithAndWithoutMemory, ()) {
+// Amounts range from zero to the largest int64, so that the sanitizers can detect overflows. A
+// score with cached terms must give the same result as one without them.
+RC_GTEST_PROP(PackingProperty, CachedTermsNeverChangeTheScore, ()) {
   constexpr std::int64_t kLargest = std::numeric_limits<std::int64_t>::max();
   const auto amount = rc::gen::weightedOneOf<std::int64_t>(
       {{6, rc::gen::inRange<std::int64_t>(0, 1000)},
@@ -231,7 +233,8 @@ RC_GTEST_PROP(PackingProperty, AnyAmountsGiveTheSameScoreWithAndWithoutMemory, (
   weights.quantum = *rc::gen::element<std::int64_t>(0, 1, 100, 1'000'000);
   weights.window = *rc::gen::element<std::size_t>(0, 1, 8, 1024);
   PackingScore warm(state, facts, weights);
-  PackingScore cold(state, facts, weights);  // takes the same snapshots, but scores only at the end
+  // `cold` takes the same snapshots, but caches no terms because it scores only at the end.
+  PackingScore cold(state, facts, weights);
   const int nodes = *rc::gen::inRange(1, 6);
   for (int i = 0; i < nodes; ++i) {
     state.setAllocatable(
@@ -274,7 +277,7 @@ class PackingRules : public NodeRules {
   const std::vector<Requests>& demands_;
 };
 
-TEST_F(PackingTest, CachedChoicesEqualNaiveOnesWhileTheMixDrifts) {
+TEST_F(PackingTest, CachedChoicesEqualNaiveOnesWhileTheMixOfPodsChanges) {
   for (int i = 0; i < 100; ++i) addNode(4000 << (i % 3), 16000 << (i % 3), i % 5 == 0 ? 4 : 0);
   std::vector<Requests> demands = {gpuPod(500, 1)};
   for (int i = 0; i < 10; ++i) demands.push_back(pod(100 << (i % 5), 300 << (i % 6)));
@@ -289,7 +292,7 @@ TEST_F(PackingTest, CachedChoicesEqualNaiveOnesWhileTheMixDrifts) {
     const auto shape = static_cast<ShapeId>(from + rng.below(demands.size() - from));
     score->arrived(demands[shape]);
     if (score->renewIfStale()) cache.forgetScores();
-    const Choice choice = cache.choose(shape);  // ends the process on a difference
+    const Choice choice = cache.choose(shape);  // aborts if the naive choice differs
     if (choice.node == kNoNode) continue;
     state_.place(choice.node, demands[shape]);
     placed.emplace_back(choice.node, shape);

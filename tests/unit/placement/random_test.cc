@@ -1,4 +1,4 @@
-// selectRandom: the draws are fair, and two of them keep nodes even.
+// Tests that selectRandom draws nodes uniformly, and that two choices per pod balance the load.
 #include "placement/random/random.h"
 
 #include <gmock/gmock.h>
@@ -36,14 +36,14 @@ TEST(DrawPositions, DrawsEachPositionAsOftenAsTheOthers) {
   }
 }
 
-TEST(DrawPositions, DrawsAllIfThereAreNoMore) {
+TEST(DrawPositions, DrawsAllPositionsIfThereAreTooFew) {
   base::Rng rng(1);
   EXPECT_THAT(drawPositions(3, 3, rng), ElementsAre(0, 1, 2));
   EXPECT_THAT(drawPositions(2, 1000, rng), ElementsAre(0, 1));
   EXPECT_TRUE(drawPositions(0, 2, rng).empty());
 }
 
-TEST(SelectRandom, TakesTheBestAndOfEqualNodesTheFirst) {
+TEST(SelectRandom, SelectsTheBestNodeAndTheFirstAmongEquals) {
   const std::vector<NodeIndex> nodes = {3, 5, 8};
   base::Rng rng(1);
   const auto select = [&](const auto& worth) {
@@ -54,7 +54,7 @@ TEST(SelectRandom, TakesTheBestAndOfEqualNodesTheFirst) {
   EXPECT_EQ(selectRandom(Candidates({}), 2, rng, [](NodeIndex) { return 0; }), kNoNode);
 }
 
-// Pods of the fullest node above the mean, for 100 pods per node.
+// Places 100 pods per node, and returns by how many pods the fullest node exceeds that mean.
 std::int64_t gap(std::size_t nodes, std::size_t d, std::uint64_t seed) {
   constexpr std::int64_t kPodsPerNode = 100;
   const std::vector<NodeIndex> all = nodesUpTo(nodes);
@@ -66,13 +66,13 @@ std::int64_t gap(std::size_t nodes, std::size_t d, std::uint64_t seed) {
   return *std::max_element(pods.begin(), pods.end()) - kPodsPerNode;
 }
 
-TEST(SelectRandom, TwoChoicesKeepNodesEven) {
+TEST(SelectRandom, TwoChoicesKeepTheLoadBalanced) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     EXPECT_LE(gap(1000, 2, seed), 3) << seed;
     EXPECT_LE(gap(1000, 4, seed), 2) << seed;
   }
   EXPECT_LE(gap(5000, 2, 1), 3);
-  EXPECT_GE(gap(1000, 1, 1), 20);  // what one choice gives
+  EXPECT_GE(gap(1000, 1, 1), 20);  // a single choice is far less balanced
 }
 
 }  // namespace

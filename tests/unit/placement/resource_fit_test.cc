@@ -20,7 +20,7 @@ namespace {
 constexpr std::uint8_t kRule = 6;
 constexpr std::uint64_t bit(unsigned resource) { return std::uint64_t{1} << resource; }
 
-// A node with 4 cores, 8,000 bytes and room for 2 pods, of which one is there with 1 core.
+// The node has 4 cores, 8,000 bytes of memory and a limit of 2 pods. It runs one pod with 1 core.
 class ResourceFit : public testing::Test {
  protected:
   ResourceFit() {
@@ -35,7 +35,7 @@ class ResourceFit : public testing::Test {
   Requests first_{.amounts = {{kCpu, 1000}}};
 };
 
-TEST_F(ResourceFit, TellsEveryResourceThatIsShortAndWhetherRemovingPodsCouldHelp) {
+TEST_F(ResourceFit, ReportsEveryInsufficientResourceAndWhetherPreemptionCouldHelp) {
   struct Case {
     std::string name;
     std::vector<Amount> amounts;
@@ -59,20 +59,20 @@ TEST_F(ResourceFit, TellsEveryResourceThatIsShortAndWhetherRemovingPodsCouldHelp
   for (const Case& c : cases) EXPECT_EQ(fit(c.amounts), c.expected) << c.name;
 }
 
-TEST_F(ResourceFit, TooManyPodsIsNeverBeyondTheNode) {
+TEST_F(ResourceFit, TooManyPodsIsNeverUnresolvable) {
   state_.place(node_, Requests{});
   EXPECT_EQ(fit({}), (FilterResult{bit(kPods), kRule, Fit::kUnschedulable}));
   state_.setAllocatable(node_, {});
   EXPECT_EQ(fit({}), (FilterResult{bit(kPods), kRule, Fit::kUnschedulable}));
 }
 
-TEST_F(ResourceFit, AnOverfullNodeTakesPodsThatAskForNothingOfWhatItLacks) {
+TEST_F(ResourceFit, AnOvercommittedNodeAcceptsPodsThatRequestOtherResources) {
   state_.setAllocatable(node_, std::vector<Amount>{{kCpu, 500}, {kMemory, 10}, {kPods, 5}});
   EXPECT_EQ(fit({{kMemory, 10}}), FilterResult{});
   EXPECT_EQ(fit({{kCpu, 1}}), (FilterResult{bit(kCpu), kRule, Fit::kUnschedulable}));
 }
 
-TEST_F(ResourceFit, DimensionsBeyondSixtyTwoShareTheLastBit) {
+TEST_F(ResourceFit, ResourceIdsAbove62ShareTheLastReasonBit) {
   std::vector<Amount> amounts;
   for (int i = 0; i < 70; ++i) {
     amounts.push_back({state_.acquireResource("example.com/" + std::to_string(i)), 1});

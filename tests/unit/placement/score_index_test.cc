@@ -1,4 +1,5 @@
-// ScoreIndex against the definition: every feasible node's weighted sum, in the order of slots.
+// Compares ScoreIndex with a brute-force search, which computes the weighted sum of every feasible
+// node in slot order.
 #include "placement/score_index.h"
 
 #include <gtest/gtest.h>
@@ -47,14 +48,14 @@ Choice bestByDefinition(const std::vector<Node>& nodes) {
 
 class ScoreIndexProperty : public ::testing::TestWithParam<std::size_t> {};
 
-TEST_P(ScoreIndexProperty, FindsTheBestByDefinitionAfterEveryChange) {
+TEST_P(ScoreIndexProperty, MatchesTheBruteForceSearchAfterEveryChange) {
   const std::size_t slots = GetParam();
   base::Rng rng(slots);
   std::vector<Node> nodes(slots);
   ScoreIndex index(kColumns);
   index.resize(slots);
   for (int round = 0; round < 300; ++round) {
-    // Small ranges make ties; large ones move the scale for all.
+    // Small ranges produce ties. Large ranges change the normalised score of every node.
     const std::uint64_t changes = round == 0 ? slots : rng.below(4);
     for (std::uint64_t i = 0; i < changes; ++i) {
       const auto at = static_cast<NodeIndex>(round == 0 ? i : rng.below(slots));
@@ -78,11 +79,11 @@ TEST_P(ScoreIndexProperty, FindsTheBestByDefinitionAfterEveryChange) {
   }
 }
 
-// Around the borders of blocks and groups, and several groups.
+// The sizes lie around the boundaries of the index's blocks and groups, or span several groups.
 INSTANTIATE_TEST_SUITE_P(Sizes, ScoreIndexProperty,
                          ::testing::Values(1, 15, 16, 17, 383, 384, 385, 1000, 2000));
 
-TEST(ScoreIndex, NobodyIsBestWhenNoNodeIsFeasible) {
+TEST(ScoreIndex, SelectsNoNodeIfNoneIsFeasible) {
   ScoreIndex index(kColumns);
   EXPECT_EQ(index.best().node, kNoNode);
   index.resize(1000);
@@ -91,7 +92,7 @@ TEST(ScoreIndex, NobodyIsBestWhenNoNodeIsFeasible) {
   EXPECT_EQ(index.best().feasible, 0U);
 }
 
-TEST(ScoreIndex, TellsWhetherAScoreDistinguishesFeasibleNodes) {
+TEST(ScoreIndex, ReportsWhetherAScoreDiffersBetweenFeasibleNodes) {
   ScoreIndex index(kColumns);
   index.resize(1000);
   for (const NodeIndex node : {0U, 500U, 999U}) {
@@ -105,7 +106,7 @@ TEST(ScoreIndex, TellsWhetherAScoreDistinguishesFeasibleNodes) {
   EXPECT_FALSE(index.distinguishes());
 }
 
-TEST(ScoreIndex, GrowsAndKeepsWhatItKnows) {
+TEST(ScoreIndex, KeepsItsScoresWhenItGrows) {
   ScoreIndex index(kColumns);
   index.resize(10);
   index.setFeasible(7, true);
@@ -122,8 +123,8 @@ TEST(ScoreIndex, GrowsAndKeepsWhatItKnows) {
   EXPECT_EQ(feasible, (std::vector<NodeIndex>{7, 4999}));
 }
 
-// A sum at the end of int64 does not wrap when more is added.
-TEST(ScoreIndex, ExtraSaturates) {
+// A sum that has reached the largest int64 must not wrap around when an extra score is added.
+TEST(ScoreIndex, AddingAnExtraScoreSaturates) {
   const std::vector<ScoreColumn> huge = {{Normalise::kNone, INT64_MAX}};
   ScoreIndex index(huge);
   index.resize(2);

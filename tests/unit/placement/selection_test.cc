@@ -1,4 +1,4 @@
-// Selection policies, each on a list of scored nodes.
+// Tests how a node is selected from a list of scored nodes.
 #include <gtest/gtest.h>
 
 #include <vector>
@@ -12,7 +12,7 @@ TEST(SelectFirst, TakesTheHighestScore) {
   EXPECT_EQ(selectFirst(std::vector<ScoredNode>{{1, 10, 9}, {4, 30, 0}, {7, 20, 9}}).node, 4U);
 }
 
-TEST(SelectFirst, BreaksTiesByTheTieValueThenByTheOrderOfSlots) {
+TEST(SelectFirst, BreaksTiesByTheTieValueThenByTheLowestSlot) {
   EXPECT_EQ(selectFirst(std::vector<ScoredNode>{{1, 5, -2}, {4, 5, -1}, {7, 5, -1}}).node, 4U);
 }
 

@@ -1,5 +1,5 @@
-// Random histories of a cluster: the cache always equals the naive choice, and the columns always
-// equal sums made the slow way.
+// Applies random changes to a cluster. The cached choice must always equal the naive choice, and
+// the requested amounts must equal sums that are recomputed from the pods.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
@@ -18,10 +18,10 @@ namespace stowage::placement {
 namespace {
 
 constexpr int kShapes = 5;
-constexpr int kNames = 4;  // scalar resources
+constexpr int kNames = 4;  // the number of scalar resources
 
-// Checks resources and a node label; scores fullness, a label and a term shared by all nodes, and
-// moves the label by a term of the shape's own.
+// Filters by resources and by a node label. The three scores depend on the node's fullness, on the
+// label plus a value of the shape, and on a value that all nodes share.
 class ModelRules : public NodeRules {
  public:
   explicit ModelRules(const ClusterState& state) : state_(state) {}
@@ -51,7 +51,7 @@ struct Placed {
   Requests requests;
 };
 
-// A cluster and, beside it, its slow description.
+// Changes a cluster at random, and keeps a plain list of its nodes and pods for comparison.
 class History {
  public:
   explicit History(std::vector<ScoreColumn> columns)
@@ -115,7 +115,7 @@ class History {
   }
 
  private:
-  // Mostly small; now and then as large as can be.
+  // Returns a small amount in most cases, and occasionally a huge one.
   static std::int64_t amount() {
     return *rc::gen::weightedOneOf<std::int64_t>(
         {{9, rc::gen::inRange<std::int64_t>(0, 40)},
@@ -195,7 +195,7 @@ class History {
   std::vector<Placed> placed_;
 };
 
-RC_GTEST_PROP(ShapeCacheProperty, CachedChoicesAndSumsEqualTheSlowWayAfterAnyHistory, ()) {
+RC_GTEST_PROP(ShapeCacheProperty, CachedChoicesAndSumsEqualNaiveOnesAfterAnyChanges, ()) {
   const auto how = rc::gen::element(Normalise::kNone, Normalise::kMax, Normalise::kMaxReversed,
                                     Normalise::kMinMax);
   std::vector<ScoreColumn> columns(3);
@@ -203,16 +203,16 @@ RC_GTEST_PROP(ShapeCacheProperty, CachedChoicesAndSumsEqualTheSlowWayAfterAnyHis
     column = {*how, *rc::gen::inRange<std::int64_t>(0, 4), *rc::gen::arbitrary<bool>()};
   }
   History history(columns);
-  const int nodes = *rc::gen::inRange(0, 150);  // more than one block of the cache
+  const int nodes = *rc::gen::inRange(0, 150);  // can exceed one block of the cache
   for (int i = 0; i < nodes; ++i) history.addNode();
   const int steps = *rc::gen::inRange(0, 400);
   for (int i = 0; i < steps; ++i) history.step();
   history.checkSums();
 }
 
-// Names held by shapes and nodes that come and go: a name in use keeps its dimension, different
-// names never share one, and columns are not more than were ever needed at once.
-RC_GTEST_PROP(ClusterStateProperty, DimensionsAreUniqueWhileHeldAndUsedAgainAfterwards, ()) {
+// Acquires and releases resource names at random. A name must keep its ID while it is in use, two
+// names must never share an ID, and freed IDs must be reused.
+RC_GTEST_PROP(ClusterStateProperty, ResourceIdsAreUniqueWhileInUseAndReusedAfterwards, ()) {
   ClusterState state;
   std::map<std::string, std::pair<ResourceId, int>> held;
   std::size_t most_held = 0;

@@ -23,7 +23,7 @@ namespace {
 constexpr std::int64_t kMost = std::numeric_limits<std::int64_t>::max();
 constexpr std::int64_t kLeast = std::numeric_limits<std::int64_t>::min();
 
-// Rules read from tables: raw scores per node, and the nodes that do not fit.
+// Rules that look up each node's raw scores and filter result in tables that the test fills.
 class TableRules : public NodeRules {
  public:
   FilterResult check(ShapeId, NodeIndex node) override {
@@ -52,7 +52,7 @@ class ShapeCacheTest : public testing::Test {
   int added_ = 0;
 };
 
-TEST(Normalised, FollowsUpstreamsArithmeticAndSurvivesExtremes) {
+TEST(Normalised, MatchesUpstreamsArithmeticAndHandlesExtremeValues) {
   struct Case {
     Normalise how;
     std::int64_t raw, lowest, highest, expected;
@@ -92,8 +92,8 @@ TEST_F(ShapeCacheTest, PicksTheHighestSumAndTheLowestSlotAmongEquals) {
 
 TEST_F(ShapeCacheTest, WeighsColumnsAfterTheirNormalisation) {
   addNodes(3);
-  setRaw(0, {0, 5, 10});       // kMaxReversed: 100 50 0
-  setRaw(1, {-30, -20, -10});  // kMinMax: 0 50 100
+  setRaw(0, {0, 5, 10});       // kMaxReversed normalises to 100 50 0
+  setRaw(1, {-30, -20, -10});  // kMinMax normalises to 0 50 100
   ShapeCache cache(state_, rules_, {{Normalise::kMaxReversed, 2}, {Normalise::kMinMax, 3}}, 8);
   EXPECT_EQ(cache.choose(1).node, 2U);
   EXPECT_EQ(cache.choose(1).score, 300);
@@ -107,7 +107,7 @@ TEST_F(ShapeCacheTest, NormalisesOverFeasibleNodesOnly) {
   EXPECT_EQ(cache.choose(1), (Choice{.node = 1, .score = 100, .feasible = 2, .evaluated = 3}));
 }
 
-TEST_F(ShapeCacheTest, SaysThatNoNodeIsFeasible) {
+TEST_F(ShapeCacheTest, ChoosesNoNodeIfNoneIsFeasible) {
   ShapeCache cache(state_, rules_, {{}}, 8);
   setRaw(0, {1});
   EXPECT_EQ(cache.choose(1), Choice{});
@@ -117,12 +117,12 @@ TEST_F(ShapeCacheTest, SaysThatNoNodeIsFeasible) {
   EXPECT_EQ(cache.verdict(1, 0), rules_.verdicts[0]);
 }
 
-TEST_F(ShapeCacheTest, RawTieBreakKeepsAFarOffNodeFromBlurringTheOthers) {
+TEST_F(ShapeCacheTest, RawScoresBreakTiesThatAnOutlierCauses) {
   addNodes(4);
-  setRaw(0, {-1'000'000, -30, -20, -20});  // scaled: 0 99 99 99 without the best node
+  setRaw(0, {-1'000'000, -30, -20, -20});  // normalised to 0 99 99 99
   addNodes(1);
   rules_.columns[0][4] = -10;
-  setRaw(1, {0, 0, 0, 0, -1});  // ... which the other column rules out
+  setRaw(1, {0, 0, 0, 0, -1});  // the second column rules out node 4
   const ScoreColumn packing{Normalise::kMinMax, 1};
   ScoreColumn sharp = packing;
   sharp.raw_breaks_ties = true;
@@ -132,7 +132,7 @@ TEST_F(ShapeCacheTest, RawTieBreakKeepsAFarOffNodeFromBlurringTheOthers) {
   EXPECT_EQ(raw.choose(1).node, 2U);
 }
 
-TEST_F(ShapeCacheTest, NextPodOfAShapeCostsOnlyTheNodesThatChanged) {
+TEST_F(ShapeCacheTest, NextPodOfAShapeEvaluatesOnlyTheNodesThatChanged) {
   addNodes(1000);
   setRaw(0, std::vector<std::int64_t>(1000, 5));
   ShapeCache cache(state_, rules_, {{}}, 8);
@@ -145,7 +145,7 @@ TEST_F(ShapeCacheTest, NextPodOfAShapeCostsOnlyTheNodesThatChanged) {
   EXPECT_EQ(rules_.checks, 1002);
 }
 
-TEST_F(ShapeCacheTest, ForgettingScoresKeepsVerdicts) {
+TEST_F(ShapeCacheTest, ForgettingScoresKeepsFilterResults) {
   addNodes(10);
   setRaw(0, {1, 2, 3, 4, 5, 6, 7, 8, 9, 10});
   rules_.verdicts[9] = FilterResult{.fit = Fit::kUnschedulable};
@@ -168,14 +168,14 @@ TEST_F(ShapeCacheTest, ForgettingTheScoresOfOneShapeLeavesTheOthersAlone) {
   rules_.columns[0][3] = 50;
   rules_.checks = 0;
   cache.forgetScores(1);
-  cache.forgetScores(7);  // not held: nothing to forget
+  cache.forgetScores(7);  // has no effect, because shape 7 is not cached
   EXPECT_EQ(cache.choose(1), (Choice{.node = 3, .score = 50, .feasible = 9, .evaluated = 9}));
   EXPECT_EQ(cache.choose(1).evaluated, 0U) << "once";
   EXPECT_EQ(cache.choose(2).node, 8U) << "nothing said that its scores changed";
   EXPECT_EQ(rules_.checks, 0);
 }
 
-TEST_F(ShapeCacheTest, ForgettingAShapeAsksForItsVerdictsAgain) {
+TEST_F(ShapeCacheTest, ForgettingAShapeRunsItsFiltersAgain) {
   addNodes(3);
   setRaw(0, {1, 2, 3});
   ShapeCache cache(state_, rules_, {{}}, 8);
@@ -185,14 +185,14 @@ TEST_F(ShapeCacheTest, ForgettingAShapeAsksForItsVerdictsAgain) {
   EXPECT_EQ(cache.choose(1).node, 1U);
 }
 
-TEST_F(ShapeCacheTest, HoldsNoMoreShapesThanAllowedAndEvictsTheOneUsedLongestAgo) {
+TEST_F(ShapeCacheTest, EvictsTheLeastRecentlyUsedShapeWhenFull) {
   addNodes(4);
   setRaw(0, {1, 2, 3, 4});
   ShapeCache cache(state_, rules_, {{}}, 2);
   cache.choose(1);
   cache.choose(2);
   cache.choose(1);
-  cache.choose(3);  // evicts 2
+  cache.choose(3);  // evicts shape 2
   EXPECT_EQ(cache.size(), 2U);
   EXPECT_EQ(cache.choose(1).evaluated, 0U);
   EXPECT_EQ(cache.choose(2).evaluated, 4U);
@@ -200,7 +200,7 @@ TEST_F(ShapeCacheTest, HoldsNoMoreShapesThanAllowedAndEvictsTheOneUsedLongestAgo
   EXPECT_EQ(cache.size(), 2U);
 }
 
-TEST_F(ShapeCacheTest, VerdictsFollowNodesThatComeAndGo) {
+TEST_F(ShapeCacheTest, FilterResultsAreUpdatedWhenNodesAreAddedOrRemoved) {
   addNodes(2);
   setRaw(0, {1, 2, 3});
   rules_.verdicts[1] = FilterResult{.rule = 1, .fit = Fit::kUnschedulable};
@@ -216,7 +216,7 @@ TEST_F(ShapeCacheTest, VerdictsFollowNodesThatComeAndGo) {
   EXPECT_EQ(cache.verdict(1, 77), FilterResult{}) << "no such slot";
 }
 
-TEST_F(ShapeCacheTest, ShapeThatMissedMoreThanTheChangeLogIsEvaluatedAnew) {
+TEST_F(ShapeCacheTest, AShapeOlderThanTheChangeLogIsFullyReevaluated) {
   addNodes(3);
   setRaw(0, {1, 2, 3});
   ShapeCache cache(state_, rules_, {{}}, 8);
@@ -225,13 +225,13 @@ TEST_F(ShapeCacheTest, ShapeThatMissedMoreThanTheChangeLogIsEvaluatedAnew) {
   EXPECT_EQ(cache.choose(1).evaluated, 3U);
 }
 
-TEST_F(ShapeCacheTest, VerifyModeEndsTheProcessOnAStaleVerdictScoreOrChoice) {
+TEST_F(ShapeCacheTest, VerifyModeAbortsOnAStaleScoreOrFilterResult) {
   addNodes(3);
   setRaw(0, {1, 2, 3});
   ShapeCache cache(state_, rules_, {{}}, 8);
   cache.setVerify(true);
   EXPECT_EQ(cache.choose(1).node, 2U);
-  rules_.columns[0][1] = 9;  // behind the cache's back
+  rules_.columns[0][1] = 9;  // the cache is not notified of this change
   EXPECT_DEATH(cache.choose(1), "stale");
   rules_.columns[0][1] = 2;
   rules_.verdicts[0] = FilterResult{.fit = Fit::kUnschedulable};

@@ -1,5 +1,6 @@
-// Scores computed by kube-scheduler v1.36.3 itself (noderesources.NewBalancedAllocation and NewFit
-// on a snapshot of one node) for random nodes, pods and settings, and the edges of ImageLocality.
+// Compares our scores with those that kube-scheduler v1.36.3 computed for random nodes, pods and
+// settings (noderesources.NewBalancedAllocation and NewFit, on a snapshot of one node). Also tests
+// the edge cases of ImageLocality.
 #include <gtest/gtest.h>
 
 #include <cstdint>
@@ -14,7 +15,7 @@
 namespace stowage::placement {
 namespace {
 
-// cpu in milli-cores, memory and storage in bytes, GPUs.
+// CPU is in millicores, and memory and storage are in bytes.
 struct Amounts {
   std::int64_t cpu;
   std::int64_t memory;
@@ -29,7 +30,7 @@ class OneNode {
     state_.setAllocatable(index_, requests(allocatable).amounts);
     state_.place(index_, requests(there));
   }
-  // Explicit zeros: the defaults of scores do not step in.
+  // A zero counts as an explicit request, so the default requests for scoring do not apply.
   [[nodiscard]] Requests requests(const Amounts& amounts) const {
     Requests requests;
     const std::vector<Amount> all = {{kCpu, amounts.cpu},
@@ -53,7 +54,7 @@ class OneNode {
   NodeIndex index_ = 0;
 };
 
-// The sets of resources that the rows below name by number.
+// Returns the resource set that a row of the tables below selects by number.
 std::vector<ResourceId> resourcesOf(std::int64_t set, ResourceId gpu) {
   switch (set) {
     case 0:
@@ -67,7 +68,7 @@ std::vector<ResourceId> resourcesOf(std::int64_t set, ResourceId gpu) {
   }
 }
 
-// Whole numbers of one line of a table, blanks between them.
+// Parses a table of integers that are separated by spaces, with one row per line.
 std::vector<std::vector<std::int64_t>> linesOf(const char* table) {
   std::vector<std::vector<std::int64_t>> lines;
   std::istringstream text(table);
@@ -84,8 +85,8 @@ Amounts amountsAt(const std::vector<std::int64_t>& row, std::size_t at) {
   return {row.at(at), row.at(at + 1), row.at(at + 2), row.at(at + 3)};
 }
 
-// Set of resources; the node's amounts; those of the pod there; those of the pod to place; score,
-// or -1 where upstream skips the pod.
+// Each row has the resource set, the node's allocatable amounts, the requests of the running pod,
+// the requests of the new pod, and the score. A score of -1 means that upstream skips the pod.
 const char* const kBalanced = R"(
 0 20000 187904819200 107374182400 0 11506 138458133713 94502740469 0 960 5333870194 0 2 75
 1 53000 264140488704 107374182400 0 44379 242655700530 44377973957 0 195 5433024942 9663676416 1 75
@@ -137,7 +138,7 @@ const char* const kBalanced = R"(
 3 40000 50465865728 214748364800 8 3780 5809445001 82940151800 7 2403 1570081489 9663676416 2 75
 )";
 
-TEST(UpstreamScores, BalancedAllocation) {
+TEST(UpstreamScores, BalancedAllocationMatchesKubeScheduler) {
   const auto lines = linesOf(kBalanced);
   ASSERT_EQ(lines.size(), 48U);
   for (const auto& row : lines) {
@@ -145,7 +146,7 @@ TEST(UpstreamScores, BalancedAllocation) {
     const auto resources = resourcesOf(row[0], node.gpu());
     const Requests pod = node.requests(amountsAt(row, 9));
     if (row.at(13) < 0) {
-      // A best-effort pod, as far as these resources go, is not scored: see the plugin's applies().
+      // A pod that requests none of these resources is not scored. See the plugin's applies().
       for (const ResourceId resource : resources) EXPECT_EQ(amountOf(pod, resource), 0);
       continue;
     }
@@ -154,7 +155,7 @@ TEST(UpstreamScores, BalancedAllocation) {
   }
 }
 
-TEST(UpstreamScores, EvennessKeepsUpstreamsRoundingAtTheEdges) {
+TEST(UpstreamScores, EvennessRoundsLikeUpstreamInEdgeCases) {
   EXPECT_EQ(evenness({}), 100);
   EXPECT_EQ(evenness(std::vector<double>{0.3}), 100);
   EXPECT_EQ(evenness(std::vector<double>{0.0, 1.0}), 50);
@@ -162,10 +163,10 @@ TEST(UpstreamScores, EvennessKeepsUpstreamsRoundingAtTheEdges) {
   EXPECT_EQ(evenness(std::vector<double>{0.0, 1.0, 0.0, 1.0}), 50);
 }
 
-TEST(UpstreamScores, MoreBalancedResourcesThanFitTheStackScoreAlike) {
+TEST(UpstreamScores, BalancedAllocationIsTheSameForAVeryLongResourceList) {
   const OneNode node({1000, 1000, 1000, 0}, {500, 200, 100, 0});
   const Requests pod = node.requests({100, 100, 100, 0});
-  // Repeating each as often changes neither mean nor deviation.
+  // Repeating every resource equally often changes neither the mean nor the deviation.
   std::vector<ResourceId> few = {kCpu, kMemory, kEphemeralStorage};
   std::vector<ResourceId> many;
   for (int i = 0; i < 20; ++i) many.insert(many.end(), few.begin(), few.end());
@@ -173,8 +174,8 @@ TEST(UpstreamScores, MoreBalancedResourcesThanFitTheStackScoreAlike) {
             balancedAllocation(node.state(), node.index(), pod, few));
 }
 
-// Set of resources; curve; the node's amounts; those of the pod there; those of the pod to place;
-// score.
+// Each row has the resource set, the curve, the node's allocatable amounts, the requests of the
+// running pod, the requests of the new pod, and the score.
 const char* const kRatio = R"(
 0 0 16000 121332826112 0 8 18508 50266116019 0 2 2249 3633431463 0 0 72
 1 1 32000 104152956928 214748364800 0 11573 32780031653 168985442843 0 1805 5049751105 0 0 60
@@ -238,7 +239,7 @@ const char* const kRatio = R"(
 3 4 7000 48318382080 214748364800 8 8427 38587398050 85970812219 4 2226 5341552030 9663676416 1 42
 )";
 
-TEST(UpstreamScores, RequestedToCapacityRatio) {
+TEST(UpstreamScores, RequestedToCapacityRatioMatchesKubeScheduler) {
   const std::vector<std::vector<CurvePoint>> curves = {
       {{0, 0}, {100, 100}},
       {{0, 100}, {100, 0}},
@@ -264,7 +265,7 @@ TEST(UpstreamScores, RequestedToCapacityRatio) {
   }
 }
 
-TEST(UpstreamScores, TheCurveIsLevelOutsideItsPointsAndTruncatedBetweenThem) {
+TEST(UpstreamScores, TheCurveIsFlatOutsideItsPointsAndTruncatedBetweenThem) {
   const std::vector<CurvePoint> curve = {{10, 10}, {50, 70}, {90, 20}};
   EXPECT_EQ(heightAt(curve, 0), 10);
   EXPECT_EQ(heightAt(curve, 10), 10);
@@ -276,7 +277,7 @@ TEST(UpstreamScores, TheCurveIsLevelOutsideItsPointsAndTruncatedBetweenThem) {
   EXPECT_EQ(heightAt({}, 5), 0);
 }
 
-TEST(UpstreamScores, RatioIsZeroWhenNoResourceCounts) {
+TEST(UpstreamScores, RatioIsZeroIfTheNodeHasNoneOfTheResources) {
   const OneNode node({0, 0, 0, 0}, {0, 0, 0, 0});
   const std::vector<CurvePoint> curve = {{0, 100}};
   EXPECT_EQ(requestedToCapacityRatio(node.state(), node.index(), node.requests({1, 1, 0, 0}),
@@ -286,7 +287,8 @@ TEST(UpstreamScores, RatioIsZeroWhenNoResourceCounts) {
 
 constexpr std::int64_t kMegabyte = std::int64_t{1} << 20;
 
-// imagelocality.New on a snapshot of five nodes: see image_locality_test.cc for whole pods.
+// The expected scores come from upstream's imagelocality.New on a snapshot of five nodes.
+// image_locality_test.cc tests the score of whole pods.
 TEST(UpstreamScores, ImageLocalityIsClampedAndScaledByTheNumberOfContainers) {
   EXPECT_EQ(imageLocality(0, 1), 0);
   EXPECT_EQ(imageLocality(23 * kMegabyte, 1), 0);
@@ -297,7 +299,7 @@ TEST(UpstreamScores, ImageLocalityIsClampedAndScaledByTheNumberOfContainers) {
   EXPECT_EQ(imageLocality(1, 0), 0) << "a pod without containers does no harm";
 }
 
-TEST(UpstreamScores, AnImageIsWorthItsShareOfNodes) {
+TEST(UpstreamScores, ImageSizeIsScaledByTheShareOfNodesThatHaveIt) {
   EXPECT_EQ(imageWorth(300 * kMegabyte, 2, 5), 120 * kMegabyte);
   EXPECT_EQ(imageWorth(777777777, 1, 5), 155555555);
   EXPECT_EQ(imageWorth(100, 1, 3), 33);

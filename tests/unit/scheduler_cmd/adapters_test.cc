@@ -1,4 +1,5 @@
-// What scheduling decides becomes the right calls, and the API server's answers the right outcomes.
+// Tests that the adapters turn the scheduler's decisions into API calls, and the API server's
+// responses into outcomes.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -62,7 +63,7 @@ std::string pod(const std::string& uid, const std::string& node) {
       .dump();
 }
 
-TEST(ApiBinder, PostsABindingWithTheUidOnTheFastLane) {
+TEST(ApiBinder, PostsABindingWithThePodsUidOnTheFastLane) {
   Bench bench;
   bench.api.answer("{}");
   EXPECT_EQ(bench.bind().outcome, BindOutcome::kBound);
@@ -75,17 +76,17 @@ TEST(ApiBinder, PostsABindingWithTheUidOnTheFastLane) {
   EXPECT_EQ(body["target"], json({{"apiVersion", "v1"}, {"kind", "Node"}, {"name", "n1"}}));
 }
 
-TEST(ApiBinder, ConflictIsSuccessWhenThePodAlreadyStandsOnOurNode) {
+TEST(ApiBinder, ConflictIsSuccessIfThePodIsAlreadyOnTheRequestedNode) {
   Bench bench;
   bench.api.fail(testing::apiError(409, "Conflict")).answer(pod("uid-1", "n1"));
   EXPECT_EQ(bench.bind().outcome, BindOutcome::kBound);
 }
 
-TEST(ApiBinder, EveryRefusalBecomesItsOutcome) {
+TEST(ApiBinder, MapsEveryApiErrorToItsOutcome) {
   struct Row {
     const char* name;
     k8sclient::ApiError error;
-    std::string found;  // what a GET after a conflict answers
+    std::string found;  // the response to the GET that follows a conflict
     BindOutcome want;
   };
   k8sclient::ApiError lost = testing::unreachable("reset");
@@ -144,7 +145,7 @@ struct Ended {
   std::string message;
 };
 
-// Runs one write of an evictor to its end.
+// Submits one write to an evictor and waits for its outcome.
 Ended through(Bench& bench, const std::function<bool(ApiEvictor&)>& submit) {
   base::BoundedQueue<Ended> answers(1);
   const auto done = [&](const auto&, scheduling::WriteOutcome outcome, const std::string& message) {
@@ -175,8 +176,8 @@ std::string victim(const std::string& uid, bool leaving = false) {
   return body.dump();
 }
 
-// As kube-apiserver 1.36 answers a patch whose uid is not the pod's; tests/integration/client asks
-// it.
+// Returns the error that kube-apiserver 1.36 gives for a patch with the wrong UID.
+// tests/integration/client checks this against a real server.
 k8sclient::ApiError anotherUid() {
   return testing::apiError(422, "Invalid",
                            "Pod \"victim\" is invalid: metadata.uid: Invalid value: \"uid-1\": "
@@ -187,7 +188,7 @@ constexpr const char* kMarkLine = "PATCH /api/v1/namespaces/ns/pods/victim/statu
 constexpr const char* kDeleteLine = "DELETE /api/v1/namespaces/ns/pods/victim";
 constexpr const char* kGetLine = "GET /api/v1/namespaces/ns/pods/victim";
 
-TEST(ApiEvictor, MarksThenDeletesWithTheUidAsPrecondition) {
+TEST(ApiEvictor, SetsDisruptionTargetThenDeletesWithTheUidAsPrecondition) {
   Bench bench;
   bench.api.answer("{}").answer("{}");
   const Ended end = through(bench, [](ApiEvictor& e) { return e.evict(eviction()); });
@@ -200,7 +201,7 @@ TEST(ApiEvictor, MarksThenDeletesWithTheUidAsPrecondition) {
                                               {"preconditions", {{"uid", "uid-1"}}}}));
 }
 
-TEST(ApiEvictor, AMarkThatStandsIsNotWrittenAgain) {
+TEST(ApiEvictor, DoesNotSetDisruptionTargetAgainIfItIsAlreadySet) {
   Bench bench;
   bench.api.answer("{}");
   const Ended end = through(bench, [](ApiEvictor& e) { return e.evict(eviction(false)); });
@@ -208,7 +209,7 @@ TEST(ApiEvictor, AMarkThatStandsIsNotWrittenAgain) {
   EXPECT_THAT(bench.api.asked(), ::testing::ElementsAre(kDeleteLine));
 }
 
-TEST(ApiEvictor, EveryRefusalBecomesItsOutcome) {
+TEST(ApiEvictor, MapsEveryApiErrorToItsOutcome) {
   using scheduling::WriteOutcome;
   k8sclient::ApiError lost = testing::unreachable("reset");
   lost.outcome_unknown = true;
@@ -294,7 +295,7 @@ TEST(ApiEvictor, PreemptorsWithACommonVictimEachGetTheirAnswer) {
   EXPECT_EQ(answers.pop({}, bench.clock.now()), "uid-2 done");
 }
 
-TEST(ApiEvictor, ANominationIsAPatchOfThePreemptor) {
+TEST(ApiEvictor, ANominationPatchesThePreemptorsStatus) {
   using scheduling::WriteOutcome;
   scheduling::PodStatusPatch patch;
   patch.pod = kPod;
@@ -315,7 +316,7 @@ TEST(ApiEvictor, ANominationIsAPatchOfThePreemptor) {
   }
 }
 
-TEST(ApiBinder, TakesBackOnlyWhatHasNotBeenSent) {
+TEST(ApiBinder, CancelsOnlyABindThatIsStillQueued) {
   Bench bench;
   ApiBinder binder(bench.dispatcher, bench.api, [](const auto&, auto, const auto&) {
     ADD_FAILURE() << "a request that was taken back has no outcome";
@@ -329,12 +330,12 @@ TEST(ApiBinder, TakesBackOnlyWhatHasNotBeenSent) {
   EXPECT_TRUE(bench.api.asked().empty());
 }
 
-TEST(ApiPodReader, TellsAPodANoPodAndAFailureApart) {
+TEST(ApiPodReader, DistinguishesAnExistingPodAMissingPodAndAFailure) {
   Bench bench;
   bench.api.answer(pod("uid-1", "n1"))
       .fail(testing::apiError(404, "NotFound"))
       .fail(testing::unreachable())
-      .fail(testing::apiError(404, ""));  // a proxy that has lost its server
+      .fail(testing::apiError(404, ""));  // a 404 from a proxy without a backend
   base::BoundedQueue<std::optional<kubeapi::PodPtr>> answers(4);
   ApiPodReader reader(
       bench.dispatcher, bench.api,
@@ -375,7 +376,7 @@ scheduling::ObjectWrite selectNode() {
   return write;
 }
 
-TEST(ApiObjectWriter, PatchesNameTheVersionThatWasDecidedOn) {
+TEST(ApiObjectWriter, PatchesCarryTheResourceVersionThatTheSchedulerSaw) {
   const json volume = json::parse(patchBody(claimVolume()));
   EXPECT_EQ(volume["metadata"],
             json({{"resourceVersion", "41"},
@@ -395,7 +396,7 @@ TEST(ApiObjectWriter, PatchesNameTheVersionThatWasDecidedOn) {
                     {"annotations", {{"volume.kubernetes.io/selected-node", "n1"}}}}}}));
 }
 
-TEST(ApiObjectWriter, AnswersCarryTheNewVersionOrTheServersWords) {
+TEST(ApiObjectWriter, ReturnsTheNewResourceVersionOrTheServersError) {
   Bench bench;
   bench.api.answer(R"({"metadata":{"name":"pv-1","resourceVersion":"42"}})")
       .answer(R"({"metadata":{"namespace":"ns","name":"data","resourceVersion":"43"}})")

@@ -1,4 +1,4 @@
-// tests/integration/devices has the same on a real API server.
+// tests/integration/devices tests the same updates against a real API server.
 #include "cmd/scheduler/api/claim_update.h"
 
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 namespace stowage::scheduler_cmd {
 namespace {
 
-// The type is "T", and the claim has 300 bytes.
+// The protobuf envelope of a stored claim. Its type is "T", and the claim itself has 300 bytes.
 const std::string kEnvelope("k8s\0\x0a\x01T\x12", 8);
 const std::string kClaimBytes(300, 'x');
 const std::string kStoredClaim = kEnvelope + "\xac\x02" + kClaimBytes;
@@ -17,7 +17,7 @@ scheduling::ObjectWrite writeOf(scheduling::ClaimWrite change) {
   return {{}, {}, 0, {}, {}, "41", std::move(change)};
 }
 
-TEST(ClaimUpdate, OnlyTheConsumersOfAStatusAreReplaced) {
+TEST(ClaimUpdate, AStatusUpdateReplacesOnlyReservedFor) {
   const std::string head = "\x0a\x01M\x12\x01S\x1a";
   testing::ScriptedApiClient api;
   api.answer(kEnvelope + "\x11" + head + "\x09\x0a\x01L\x12\x01O\x22\x01V").answer("{}");
@@ -32,7 +32,7 @@ TEST(ClaimUpdate, OnlyTheConsumersOfAStatusAreReplaced) {
           "41");
 }
 
-TEST(ClaimUpdate, TheUpdateKeepsTheBytesAndNamesTheVersionThatWasDecidedOn) {
+TEST(ClaimUpdate, KeepsTheStoredBytesAndSendsTheVersionThatTheSchedulerSaw) {
   testing::ScriptedApiClient api;
   api.answer(kStoredClaim).answer("{}");
   ASSERT_TRUE(updateClaim(api, "/claim", writeOf(scheduling::SetClaimFinalizers{}), {}, {}));

@@ -1,4 +1,5 @@
-// The file of --config while the scheduler runs: what is taken over, what is refused, what is told.
+// Tests which changes to the --config file a running scheduler applies or refuses, and how it
+// reports them.
 #include "cmd/scheduler/config/config_reload.h"
 
 #include <gmock/gmock.h>
@@ -68,8 +69,8 @@ class ConfigReloadTest : public ::testing::Test {
   std::string fails_;
 };
 
-// Who renews the certificate of an extender changes no configuration.
-TEST_F(ConfigReloadTest, ACertificateOfAnExtenderThatIsRenewedIsTaken) {
+// An extender's certificate is renewed without any change to the configuration file.
+TEST_F(ConfigReloadTest, ReloadsWhenAnExtendersCertificateIsRenewed) {
   const std::string certificate = file_ + ".crt";
   std::ofstream(certificate) << "old";
   write(configOf("extenders: [{urlPrefix: \"https://e\", filterVerb: f, tlsConfig: {caFile: " +
@@ -84,7 +85,7 @@ TEST_F(ConfigReloadTest, ACertificateOfAnExtenderThatIsRenewedIsTaken) {
   std::remove(certificate.c_str());
 }
 
-TEST_F(ConfigReloadTest, AFileThatStaysTheSameIsNotTakenAgain) {
+TEST_F(ConfigReloadTest, AnUnchangedFileIsNotReloaded) {
   ConfigReload reload = make();
   EXPECT_FALSE(reload.look());
   write(configOf("podMaxBackoffSeconds: 10\n"));
@@ -94,7 +95,7 @@ TEST_F(ConfigReloadTest, AFileThatStaysTheSameIsNotTakenAgain) {
   EXPECT_THAT(reload.configz(), StartsWith("apiVersion"));
 }
 
-TEST_F(ConfigReloadTest, AChangeHoldsAndIsTold) {
+TEST_F(ConfigReloadTest, AChangeIsAppliedAndReported) {
   ConfigReload reload = make();
   write(configOf("podMaxBackoffSeconds: 30\n"));
   EXPECT_TRUE(reload.look());
@@ -112,7 +113,7 @@ TEST_F(ConfigReloadTest, AChangeHoldsAndIsTold) {
   EXPECT_THAT(reasons(), ElementsAre("ConfigurationReloaded"));
 }
 
-TEST_F(ConfigReloadTest, AWrongFileChangesNothingAndSaysWhereItIsWrong) {
+TEST_F(ConfigReloadTest, AnInvalidFileIsRefusedWithThePositionOfTheError) {
   ConfigReload reload = make();
   write(configOf("podMaxBackofSeconds: 30\n"));
   EXPECT_TRUE(reload.look());
@@ -142,7 +143,7 @@ TEST_F(ConfigReloadTest, AFileThatIsGoneOrTooLongIsRefused) {
   EXPECT_THAT(applied_, IsEmpty());
 }
 
-TEST_F(ConfigReloadTest, WhatNeedsARestartIsNamedAndTheRestHolds) {
+TEST_F(ConfigReloadTest, ReportsSettingsThatNeedARestartAndAppliesTheRest) {
   ConfigReload reload = make();
   write(
       configOf("podMaxBackoffSeconds: 30\nleaderElection: {retryPeriod: 1s}\n"
@@ -158,7 +159,7 @@ TEST_F(ConfigReloadTest, WhatNeedsARestartIsNamedAndTheRestHolds) {
   EXPECT_EQ(metrics_.value("stowage_config_restart_needed"), 0);
 }
 
-TEST_F(ConfigReloadTest, WhatCannotBeAppliedIsRefused) {
+TEST_F(ConfigReloadTest, AConfigurationThatCannotBeAppliedIsRefused) {
   ConfigReload reload = make();
   fails_ = "extenders[0]: no such CA file";
   write(configOf("podMaxBackoffSeconds: 30\n"));
@@ -167,8 +168,8 @@ TEST_F(ConfigReloadTest, WhatCannotBeAppliedIsRefused) {
   EXPECT_THAT(reload.configz(), HasSubstr("# extenders[0]: no such CA file"));
 }
 
-// A Secret that comes after the ConfigMap which names it.
-TEST_F(ConfigReloadTest, WhatWasRefusedIsTriedAgain) {
+// A Secret can appear later than the ConfigMap that refers to it.
+TEST_F(ConfigReloadTest, ARefusedConfigurationIsRetried) {
   clock_ = &manual_;
   ConfigReload reload = make();
   fails_ = "extenders[0]: no such CA file";
@@ -187,25 +188,25 @@ TEST_F(ConfigReloadTest, WhatWasRefusedIsTriedAgain) {
   EXPECT_THAT(reasons(), ElementsAre("ConfigurationRefused", "ConfigurationReloaded"));
 }
 
-// SIGHUP: what the file names may have changed, and the file not.
-TEST_F(ConfigReloadTest, ItIsReadAgainWhenAskedFor) {
+// SIGHUP forces a reload, because the files that the configuration refers to may have changed.
+TEST_F(ConfigReloadTest, AnUnchangedFileIsReloadedOnRequest) {
   ConfigReload reload = make();
   reload.readAgain();
   EXPECT_EQ(reloads("applied"), 1);
 }
 
-TEST_F(ConfigReloadTest, AChangeDuringTheStartIsSeen) {
+TEST_F(ConfigReloadTest, AChangeDuringStartupIsDetected) {
   write(configOf("podMaxBackoffSeconds: 30\n"));
   ConfigReload reload = make();
   EXPECT_TRUE(reload.look());
   EXPECT_EQ(reloads("applied"), 1);
 }
 
-TEST_F(ConfigReloadTest, ItsThreadSeesAChange) {
+TEST_F(ConfigReloadTest, TheBackgroundThreadDetectsAChange) {
   ConfigReload reload = make();
   reload.start();
   write(configOf("podMaxBackoffSeconds: 30\n"));
-  // The event is the last that happens.
+  // The event is written last, so the reload is complete when it arrives.
   EXPECT_TRUE(events_.waitFor(1));
   reload.stop();
   EXPECT_EQ(reloads("applied"), 1);

@@ -1,5 +1,5 @@
-// /debug/queue and /debug/cache: what may be asked, what is answered, and that nobody waits for a
-// scheduling thread that does not come round.
+// Tests the parameters and responses of /debug/queue and /debug/cache, and that a request does not
+// hang if the scheduling thread is unresponsive.
 #include "cmd/scheduler/pages/debug_pages.h"
 
 #include <gmock/gmock.h>
@@ -27,7 +27,7 @@ std::string errorOf(What what, std::multimap<std::string, std::string> query) {
   return request ? "none" : request.error().message();
 }
 
-TEST(DebugPages, ParametersAreReadStrictly) {
+TEST(DebugPages, InvalidParametersAreRejected) {
   const auto request =
       dumpRequest(What::kQueue, call({{"namespace", "team"}, {"pod", "p"}, {"limit", "7"}}));
   ASSERT_TRUE(request);
@@ -61,7 +61,7 @@ class DebugPagesTest : public ::testing::Test {
   std::jthread thread_;
 };
 
-TEST_F(DebugPagesTest, TellsWhatWaitsAndWhy) {
+TEST_F(DebugPagesTest, QueuePageShowsPendingPodsAndWhyTheyWait) {
   harness_.add(testing::makeNode("a").cpu("1").memory("1Gi"));
   harness_.add(testing::makePod("big").cpu("2"));
   harness_.settle();
@@ -75,7 +75,7 @@ TEST_F(DebugPagesTest, TellsWhatWaitsAndWhy) {
   EXPECT_EQ(pod["schedulerName"], "stowage-scheduler");
 }
 
-TEST_F(DebugPagesTest, TellsOfNodesAndOfOneWithItsPods) {
+TEST_F(DebugPagesTest, CachePageShowsAllNodesOrOneNodeWithItsPods) {
   harness_.add(testing::makeNode("a").cpu("4").memory("8Gi"));
   harness_.add(testing::makePod("p").cpu("1"));
   harness_.settle();
@@ -91,7 +91,7 @@ TEST_F(DebugPagesTest, TellsOfNodesAndOfOneWithItsPods) {
   EXPECT_EQ(one["consistent"], true);
 }
 
-TEST_F(DebugPagesTest, TellsWhoAvoidsANode) {
+TEST_F(DebugPagesTest, CachePageShowsWhichControllersAvoidANode) {
   harness_.add(testing::makeNode("a").cpu("4").memory("8Gi"));
   harness_.add(testing::makePod("p").owner("ReplicaSet", "web").node("a"));
   harness_.update(testing::makePod("p").owner("ReplicaSet", "web").node("a").phase("Failed"));
@@ -103,26 +103,27 @@ TEST_F(DebugPagesTest, TellsWhoAvoidsANode) {
                                              {"runsElsewhere", false}}}));
 }
 
-TEST_F(DebugPagesTest, AWrongQuestionIsToldWhatItMayAsk) {
+TEST_F(DebugPagesTest, AnInvalidParameterReturns400WithAnExplanation) {
   const auto reply = queuePage(loop_, 20s)(call({{"limit", "all"}}));
   EXPECT_EQ(reply.status, 400);
   EXPECT_THAT(reply.body, HasSubstr("limit must be a number"));
 }
 
-// The thread does not run here: the question stays in the inbox, and is not answered later.
-TEST_F(DebugPagesTest, AThreadThatDoesNotComeRoundIsNotWaitedFor) {
+// The scheduling thread starts late, so it finds a request that has timed out and must not answer
+// it.
+TEST_F(DebugPagesTest, Returns503IfTheSchedulingThreadDoesNotRespond) {
   EXPECT_EQ(queuePage(loop_, 1ms)(call()).status, 503);
   run();
   EXPECT_EQ(queue()["counts"]["all"], 0);
 }
 
-TEST_F(DebugPagesTest, AFullInboxIsNotWaitedFor) {
+TEST_F(DebugPagesTest, Returns503IfTheInboxIsFull) {
   while (loop_.tryPush(scheduling::Inspection([](auto&) {}))) {
   }
   EXPECT_EQ(queuePage(loop_, 20s)(call()).status, 503);
 }
 
-TEST_F(DebugPagesTest, AThreadThatHasEndedIsNotWaitedFor) {
+TEST_F(DebugPagesTest, Returns503IfTheSchedulingThreadHasStopped) {
   run();
   thread_.request_stop();
   thread_.join();

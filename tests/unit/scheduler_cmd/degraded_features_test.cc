@@ -1,4 +1,5 @@
-// A refused resource is reported in three places, once each, until the API server allows it again.
+// If the API server refuses access to a resource, the scheduler reports that in its health status,
+// a metric and one event, until access is restored.
 #include "cmd/scheduler/watch/degraded_features.h"
 
 #include <gmock/gmock.h>
@@ -28,7 +29,7 @@ class DegradedFeaturesTest : public ::testing::Test {
   DegradedFeatures features_{health_, events_.sink(), metrics_};
 };
 
-TEST_F(DegradedFeaturesTest, ARefusalIsALineAMetricAndOneEvent) {
+TEST_F(DegradedFeaturesTest, ARefusalIsReportedInHealthAMetricAndOneEvent) {
   ASSERT_TRUE(metrics_.hasFamily("stowage_feature_degraded"));
   const auto off = [&] { return metrics_.value("stowage_feature_degraded", "feature=preemption"); };
   EXPECT_EQ(off(), 0);
@@ -47,7 +48,7 @@ TEST_F(DegradedFeaturesTest, ARefusalIsALineAMetricAndOneEvent) {
   EXPECT_THAT(written[0]["note"].get<std::string>(), HasSubstr("forbidden"));
 }
 
-TEST_F(DegradedFeaturesTest, WithoutWhatSchedulingNeedsItSaysWhatToDo) {
+TEST_F(DegradedFeaturesTest, ARefusedRequiredResourceNamesThePermissionsToGrant) {
   features_.resourceRefused("nodes", "cannot list resource \"nodes\"");
   EXPECT_EQ(metrics_.value("stowage_feature_degraded", "feature=scheduling-nodes"), 1);
   EXPECT_THAT(health_.degraded(),
@@ -66,7 +67,7 @@ TEST_F(DegradedFeaturesTest, ReportsEveryResourceThatIsNotOptional) {
   });
 }
 
-TEST_F(DegradedFeaturesTest, WhatIsGivenAgainIsTakenBack) {
+TEST_F(DegradedFeaturesTest, RestoredAccessClearsTheDegradedState) {
   features_.resourceRefused("csinodes", "not served");
   features_.resourceRefused("csinodes", "");
   EXPECT_EQ(metrics_.value("stowage_feature_degraded", "feature=volumes-csinodes"), 0);
@@ -76,7 +77,7 @@ TEST_F(DegradedFeaturesTest, WhatIsGivenAgainIsTakenBack) {
   EXPECT_THAT(reasons, ::testing::UnorderedElementsAre("FeatureDegraded", "FeatureRestored"));
 }
 
-TEST_F(DegradedFeaturesTest, GivenFromTheStartSaysNothing) {
+TEST_F(DegradedFeaturesTest, NoEventIsWrittenIfAccessWasNeverRefused) {
   features_.resourceRefused("csinodes", "");
   EXPECT_TRUE(events().empty());
 }

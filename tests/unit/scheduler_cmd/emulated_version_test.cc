@@ -1,4 +1,4 @@
-// Which version of kube-scheduler the scheduler emulates, and what it tells about that.
+// Tests which version of kube-scheduler the scheduler emulates, and how it reports that version.
 #include "cmd/scheduler/config/emulated_version.h"
 
 #include <gmock/gmock.h>
@@ -35,7 +35,7 @@ class EmulatedVersionTest : public ::testing::Test {
             clock_,
             metrics_};
   }
-  // The API server answers with that version for so long, asked every ten seconds.
+  // Polls the API server every ten seconds for the given time. The server reports version `minor`.
   void answerFor(EmulatedVersion& version, int minor, base::Duration time, int emulated = 0) {
     const std::string text = std::to_string(minor);
     const std::string emulation = std::to_string(emulated == 0 ? minor : emulated);
@@ -51,7 +51,7 @@ class EmulatedVersionTest : public ::testing::Test {
     for (const auto& features : applied_) out.push_back(features.minor);
     return out;
   }
-  // Stage and value of a gate in the metric.
+  // Returns the stage and the value that the metric shows for a feature gate.
   static std::pair<std::string, double> gate(const EmulatedVersion& version,
                                              const std::string& name) {
     for (const auto& [labels, value] : version.gates().series) {
@@ -59,7 +59,7 @@ class EmulatedVersionTest : public ::testing::Test {
     }
     return {"none", 0};
   }
-  // The notes of the events by their reasons. The recorder's threads write them in any order.
+  // Returns the notes of the events, keyed by reason so that their order does not matter.
   std::multimap<std::string, std::string> notes() {
     std::multimap<std::string, std::string> out;
     for (const auto& event : events_.written())
@@ -74,7 +74,7 @@ class EmulatedVersionTest : public ::testing::Test {
   std::vector<kubeapi::SchedulerFeatures> applied_;
 };
 
-TEST_F(EmulatedVersionTest, IsThatOfTheApiServer) {
+TEST_F(EmulatedVersionTest, MatchesTheApiServersVersion) {
   EmulatedVersion version = make();
   EXPECT_THAT(applied_, IsEmpty());
   answerFor(version, 36, 1min);
@@ -86,7 +86,7 @@ TEST_F(EmulatedVersionTest, IsThatOfTheApiServer) {
   EXPECT_EQ(api_.asked().front(), "GET /version");
 }
 
-TEST_F(EmulatedVersionTest, ChangesOnceWithAnUpgradeAndTellsIt) {
+TEST_F(EmulatedVersionTest, ChangesOnceAfterAnUpgradeAndWritesAnEvent) {
   EmulatedVersion version = make();
   answerFor(version, 36, 10s);
   answerFor(version, 37, 5min);
@@ -102,7 +102,7 @@ TEST_F(EmulatedVersionTest, ChangesOnceWithAnUpgradeAndTellsIt) {
             "the API server is v1.37.3; the scheduler emulates kube-scheduler 1.37 from now on");
 }
 
-TEST_F(EmulatedVersionTest, FollowsBothStepsOfAnUpgradeWithEmulation) {
+TEST_F(EmulatedVersionTest, FollowsABinaryUpgradeAndThenItsEmulatedVersionUpgrade) {
   EmulatedVersion version = make();
   answerFor(version, 36, 10s);
   answerFor(version, 37, 6min, 36);
@@ -116,14 +116,14 @@ TEST_F(EmulatedVersionTest, FollowsBothStepsOfAnUpgradeWithEmulation) {
   EXPECT_EQ(applied_.back(), kubeapi::schedulerFeatures(37));
 }
 
-TEST_F(EmulatedVersionTest, OfANewerServerThatEmulatesAKnownVersionIsThatVersion) {
+TEST_F(EmulatedVersionTest, MatchesTheKnownVersionThatANewerServerEmulates) {
   EmulatedVersion version = make();
   answerFor(version, 39, 10s, 38);
   EXPECT_THAT(applied_, ElementsAre(kubeapi::schedulerFeatures(38)));
   EXPECT_THAT(events_.written(), IsEmpty());
 }
 
-TEST_F(EmulatedVersionTest, OfANewerServerIsTheNewest) {
+TEST_F(EmulatedVersionTest, IsTheNewestKnownVersionIfTheServerIsNewer) {
   EmulatedVersion version = make();
   answerFor(version, 39, 10s);
   EXPECT_THAT(minors(), ElementsAre(38));
@@ -137,7 +137,7 @@ TEST_F(EmulatedVersionTest, OfANewerServerIsTheNewest) {
             "version that it knows");
 }
 
-TEST_F(EmulatedVersionTest, OfAnOlderServerIsTheOldest) {
+TEST_F(EmulatedVersionTest, IsTheOldestKnownVersionIfTheServerIsOlder) {
   EmulatedVersion version = make();
   answerFor(version, 33, 10s);
   EXPECT_THAT(minors(), ElementsAre(35));
@@ -146,14 +146,14 @@ TEST_F(EmulatedVersionTest, OfAnOlderServerIsTheOldest) {
   EXPECT_THAT(std::string(events[0]["note"]), HasSubstr("the oldest version that it knows"));
 }
 
-TEST_F(EmulatedVersionTest, OfKubernetes134IsTheOldestWithoutAWarning) {
+TEST_F(EmulatedVersionTest, IsTheOldestKnownVersionWithoutAWarningOnKubernetes134) {
   EmulatedVersion version = make();
   answerFor(version, 34, 10s);
   EXPECT_THAT(minors(), ElementsAre(35));
   EXPECT_THAT(events_.written(), IsEmpty()) << "the server is supported";
 }
 
-TEST_F(EmulatedVersionTest, WaitsForAnApiServerThatHasNotReadItsRolesYet) {
+TEST_F(EmulatedVersionTest, WaitsForAnApiServerThatHasNotLoadedItsRbacRolesYet) {
   EmulatedVersion version = make();
   api_.fail(testing::apiError(403, "Forbidden", "no access to /version"));
   version.look({});
@@ -163,7 +163,7 @@ TEST_F(EmulatedVersionTest, WaitsForAnApiServerThatHasNotReadItsRolesYet) {
   EXPECT_THAT(events_.written(), IsEmpty());
 }
 
-TEST_F(EmulatedVersionTest, IsTheNewestIfTheApiServerRefusesToTell) {
+TEST_F(EmulatedVersionTest, IsTheNewestKnownVersionIfTheVersionRequestIsForbidden) {
   EmulatedVersion version = make();
   api_.fail(testing::apiError(403, "Forbidden", "no access to /version"));
   version.look({});
@@ -177,7 +177,7 @@ TEST_F(EmulatedVersionTest, IsTheNewestIfTheApiServerRefusesToTell) {
               Contains(Pair("KubernetesVersionUnknown", HasSubstr("no access to /version"))));
 }
 
-TEST_F(EmulatedVersionTest, WaitsAWhileForTheFirstAnswer) {
+TEST_F(EmulatedVersionTest, IsTheNewestKnownVersionIfTheServerStaysUnreachableAtStartup) {
   EmulatedVersion version = make();
   for (int i = 0; i < 4; ++i) {
     EXPECT_THAT(applied_, IsEmpty());
@@ -202,7 +202,7 @@ TEST_F(EmulatedVersionTest, CanBePinned) {
   EXPECT_THAT(api_.asked(), IsEmpty());
 }
 
-TEST_F(EmulatedVersionTest, AsksRegularlyOnceStarted) {
+TEST_F(EmulatedVersionTest, PollsTheApiServerOnceStarted) {
   api_.otherwise([](const testing::AskedCall&, const std::stop_token&) {
     return R"({"major":"1","minor":"36"})";
   });
@@ -217,7 +217,7 @@ TEST_F(EmulatedVersionTest, AsksRegularlyOnceStarted) {
   EXPECT_THAT(minors(), ElementsAre(36));
 }
 
-TEST_F(EmulatedVersionTest, ShowsTheGatesOfTheVersion) {
+TEST_F(EmulatedVersionTest, ExportsTheFeatureGatesOfTheEmulatedVersion) {
   EmulatedVersion version = make("AllAlpha=true");
   answerFor(version, 36, 10s);
   EXPECT_THAT(gate(version, "VolumeLimitScaling"), Pair("ALPHA", 1));
@@ -228,7 +228,7 @@ TEST_F(EmulatedVersionTest, ShowsTheGatesOfTheVersion) {
   EXPECT_THAT(gate(version, "SchedulerQueueingHints"), Pair("none", 0));
 }
 
-TEST_F(EmulatedVersionTest, AGateThatTheNewVersionLacksStopsNothing) {
+TEST_F(EmulatedVersionTest, IgnoresAFeatureGateThatTheNewVersionRemovesOrLocks) {
   EmulatedVersion version = make("SchedulerQueueingHints=true,HostnameOverride=false");
   answerFor(version, 36, 10s);
   EXPECT_THAT(gate(version, "HostnameOverride"), Pair("BETA", 0));

@@ -1,4 +1,4 @@
-// The parts of the eviction webhook that talk to the API server.
+// Tests the parts of the eviction webhook that communicate with the API server.
 #include <gmock/gmock.h>
 
 #include "cmd/scheduler/evictions/admission_review.h"
@@ -21,7 +21,7 @@ TEST(AdmissionReview, NamesThePodOnlyForAnEviction) {
   EXPECT_EQ(decodeEvictionRequest(reviewWith(R"("subResource":"binding")"))->pod, "");
 }
 
-TEST(AdmissionReview, ADryRunCanBeInEitherField) {
+TEST(AdmissionReview, DetectsADryRunInTheRequestOrInDeleteOptions) {
   const auto is_dry_run = [](const char* fields) {
     return decodeEvictionRequest(reviewWith(fields))->dry_run;
   };
@@ -47,7 +47,7 @@ TEST(AdmissionReview, ARefusalHasTheCode429AndNoRetryAfter) {
           R"("allowed":false,"status":{"code":429,"reason":"TooManyRequests","message":"wait"})"));
 }
 
-TEST(WebhookSelfTest, ReportsTheThirdFailureButNoOutageOfTheApiServer) {
+TEST(WebhookSelfTest, ReportsAProblemAfterThreeFailuresAndIgnoresApiServerOutages) {
   testing::ScriptedApiClient api;
   WebhookSelfTest self_test(api);
   const std::vector<std::string> namespaces = {"bank", "shop"};

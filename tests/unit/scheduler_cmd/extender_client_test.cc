@@ -1,4 +1,4 @@
-// The connection to one extender: who is trusted, what is kept open, what is counted.
+// Tests the client of one extender: TLS verification, connection reuse and metrics.
 #include "cmd/scheduler/extenders/extender_client.h"
 
 #include <gmock/gmock.h>
@@ -47,7 +47,7 @@ class ExtenderTlsTest : public ::testing::Test {
   config::ExtenderConfig config_;
 };
 
-TEST_F(ExtenderTlsTest, TheCaTheNameAndTheClientsCertificateAreUsed) {
+TEST_F(ExtenderTlsTest, UsesTheConfiguredCaServerNameAndClientCertificate) {
   config_.tls.ca_data = k8sclient::encodeBase64(ca_.pem());
   config_.tls.server_name = "gpu.test";
   EXPECT_TRUE(post().has_value());
@@ -56,7 +56,7 @@ TEST_F(ExtenderTlsTest, TheCaTheNameAndTheClientsCertificateAreUsed) {
   EXPECT_EQ(request.sni, "gpu.test");
 }
 
-TEST_F(ExtenderTlsTest, AnotherCaOrAnotherNameIsRefused) {
+TEST_F(ExtenderTlsTest, RejectsAServerWithTheWrongCaOrName) {
   const testing::TestAuthority other("other");
   config_.tls.server_name = "gpu.test";
   config_.tls.ca_data = k8sclient::encodeBase64(other.pem());
@@ -68,13 +68,13 @@ TEST_F(ExtenderTlsTest, AnotherCaOrAnotherNameIsRefused) {
   EXPECT_EQ(server_->requestCount(), 0U);
 }
 
-TEST_F(ExtenderTlsTest, EnableHttpsWithoutACaTrustsAnybodyAsUpstream) {
+TEST_F(ExtenderTlsTest, EnableHttpsWithoutACaSkipsVerificationLikeUpstream) {
   EXPECT_TRUE(post().has_value());
-  config_.enable_https = false;  // then the system's authorities decide
+  config_.enable_https = false;  // the system's CAs now verify the server
   EXPECT_FALSE(post().has_value());
 }
 
-TEST_F(ExtenderTlsTest, InsecureTrustsAnybodyAndAHostIsItsOwnName) {
+TEST_F(ExtenderTlsTest, InsecureSkipsVerificationAndTheServerNameDefaultsToTheHost) {
   config_.enable_https = false;
   config_.tls.insecure = true;
   EXPECT_TRUE(post().has_value());
@@ -83,7 +83,7 @@ TEST_F(ExtenderTlsTest, InsecureTrustsAnybodyAndAHostIsItsOwnName) {
   EXPECT_FALSE(post().has_value()) << "the certificate is for gpu.test, not for this address";
 }
 
-TEST_F(ExtenderTlsTest, AServerThatWantsACertificateGetsNoneByItself) {
+TEST_F(ExtenderTlsTest, FailsIfTheServerRequiresAClientCertificateAndNoneIsSet) {
   config_.tls.cert_data.clear();
   config_.tls.key_data.clear();
   EXPECT_FALSE(post().has_value());
@@ -108,7 +108,7 @@ TEST(ExtenderClientTest, CallsAreCountedByStatus) {
   EXPECT_EQ(metrics.value("stowage_extender_request_duration_seconds", labels), 3);
 }
 
-TEST(ExtenderClientTest, AnswersAreBounded) {
+TEST(ExtenderClientTest, AHugeResponseIsAcceptedOnlyIfItCanContainFullNodes) {
   ScriptedServer server;
   server.onRequest(answerJson(200, std::string(std::size_t{17} << 20, ' ')));
   config::ExtenderConfig config;
@@ -121,7 +121,7 @@ TEST(ExtenderClientTest, AnswersAreBounded) {
   }
 }
 
-TEST(ExtenderClientTest, ConnectionsAreKept) {
+TEST(ExtenderClientTest, ConnectionsAreReused) {
   ScriptedServer server;
   server.onRequest(answerJson(200, "{}"));
   config::ExtenderConfig config;
@@ -132,7 +132,7 @@ TEST(ExtenderClientTest, ConnectionsAreKept) {
   EXPECT_EQ(server.connectionCount(), 1);
 }
 
-TEST(ExtenderClientTest, WhatTheConfigurationNamesIsOpenedAtTheStart) {
+TEST(ExtenderClientTest, OpenFailsAndNamesTheFieldIfASettingIsInvalid) {
   config::ExtenderConfig config;
   config.url_prefix = "https://gpu";
   config.tls.ca_file = "/nowhere/ca.pem";

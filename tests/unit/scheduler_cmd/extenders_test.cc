@@ -1,4 +1,5 @@
-// Extenders over real HTTP: what they are sent, and what their answers come to.
+// Tests the requests that extenders receive over real HTTP, and how their responses are
+// interpreted.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -75,7 +76,7 @@ class ExtenderCallsTest : public ::testing::Test {
     for (const std::string& node : nodes) question.nodes.emplace_back(node);
     return question;
   }
-  // Through the adapter and its thread.
+  // Sends the question through HttpExtenders and its worker thread, and waits for the answer.
   ExtenderAnswer ask(const ExtenderQuestion& question) {
     if (clients_.empty()) open();
     base::BoundedQueue<ExtenderAnswer> answers(1);
@@ -146,7 +147,7 @@ TEST_F(ExtenderCallsTest, AnExtenderWithoutACacheGetsCompleteNodes) {
                                         "GET /api/v1/nodes?resourceVersion=0"));
 }
 
-TEST_F(ExtenderCallsTest, NodesItWasNotAskedAboutAreNotTaken) {
+TEST_F(ExtenderCallsTest, IgnoresReturnedNodesThatWereNotInTheRequest) {
   add().filter_verb = "filter";
   configs_.back().node_cache_capable = false;
   api_.answer(podJson()).answer(nodeList());
@@ -157,7 +158,7 @@ TEST_F(ExtenderCallsTest, NodesItWasNotAskedAboutAreNotTaken) {
   EXPECT_THAT(names(answer), ElementsAre("n2"));
 }
 
-TEST_F(ExtenderCallsTest, OneNodeIsReadAlone) {
+TEST_F(ExtenderCallsTest, ASingleNodeIsReadWithAFieldSelector) {
   add().filter_verb = "filter";
   configs_.back().node_cache_capable = false;
   api_.answer(podJson()).answer(R"({"items":[{"metadata":{"name":"n1"}}]})");
@@ -174,7 +175,7 @@ TEST_F(ExtenderCallsTest, OneNodeIsReadAlone) {
   EXPECT_THAT(sent(1)["Nodes"]["items"], IsEmpty());
 }
 
-TEST_F(ExtenderCallsTest, FiltersGoOneAfterTheOtherAndScoresAreWeightedAndSummed) {
+TEST_F(ExtenderCallsTest, FiltersRunInSequenceAndScoresAreWeightedAndSummed) {
   for (const int weight : {1, 3}) {
     auto& config = add();
     config.filter_verb = "filter";
@@ -197,7 +198,7 @@ TEST_F(ExtenderCallsTest, FiltersGoOneAfterTheOtherAndScoresAreWeightedAndSummed
   EXPECT_EQ(sent(1)["NodeNames"], json::array({"n1", "n2"})) << "only what the first one left";
 }
 
-TEST_F(ExtenderCallsTest, OneNodeLeftIsNotScored) {
+TEST_F(ExtenderCallsTest, ASingleRemainingNodeIsNotScored) {
   auto& config = add();
   config.filter_verb = "filter";
   config.prioritize_verb = "prioritize";
@@ -207,7 +208,7 @@ TEST_F(ExtenderCallsTest, OneNodeLeftIsNotScored) {
   EXPECT_EQ(server_.requestCount(), 1U);
 }
 
-TEST_F(ExtenderCallsTest, ScoresThatFailOrOverflowCostNothingElse) {
+TEST_F(ExtenderCallsTest, FailedScoresAreIgnoredAndHugeScoresSaturate) {
   for (int i = 0; i < 3; ++i) {
     add().prioritize_verb = "p" + std::to_string(i);
     configs_.back().weight = INT64_MAX;
@@ -225,7 +226,7 @@ TEST_F(ExtenderCallsTest, ScoresThatFailOrOverflowCostNothingElse) {
   EXPECT_EQ(answer.allowed[1].score, -INT64_MAX);
 }
 
-TEST_F(ExtenderCallsTest, EveryFailureOfAFilterIsTheAnswerUnlessItIsIgnorable) {
+TEST_F(ExtenderCallsTest, AFailedFilterIsAnErrorUnlessTheExtenderIsIgnorable) {
   struct Row {
     const char* what;
     testing::Handler handler;
@@ -261,7 +262,7 @@ TEST_F(ExtenderCallsTest, EveryFailureOfAFilterIsTheAnswerUnlessItIsIgnorable) {
   }
 }
 
-TEST_F(ExtenderCallsTest, AnExtenderThatDoesNotAnswerIsGivenUp) {
+TEST_F(ExtenderCallsTest, ACallTimesOutIfTheExtenderDoesNotRespond) {
   add().filter_verb = "filter";
   configs_.back().http_timeout = std::chrono::milliseconds(50);
   api_.answer(podJson());
@@ -283,7 +284,7 @@ TEST_F(ExtenderCallsTest, StoppingEndsACallThatHangs) {
   extenders.stop();
 }
 
-TEST_F(ExtenderCallsTest, APodThatIsGoneOrAnotherIsAnError) {
+TEST_F(ExtenderCallsTest, ADeletedOrRecreatedPodIsAnError) {
   add().filter_verb = "filter";
   api_.answer(podJson("uid-2")).fail(testing::apiError(404, "NotFound", "pods not found"));
   EXPECT_THAT(ask(question({"n1"})).error, HasSubstr("another one has its name"));
@@ -299,7 +300,7 @@ ExtenderQuestion aboutVictims(ExtenderQuestion question) {
   return question;
 }
 
-TEST_F(ExtenderCallsTest, PreemptSendsUidsAndTakesWhatIsLeft) {
+TEST_F(ExtenderCallsTest, PreemptSendsUidsAndReturnsTheExtendersCandidates) {
   add().preempt_verb = "preempt";
   api_.answer(podJson()).answer(R"({"items":[{"metadata":{"uid":"y"}},{"metadata":{"uid":"x"}}]})");
   server_.enqueue(
@@ -316,7 +317,7 @@ TEST_F(ExtenderCallsTest, PreemptSendsUidsAndTakesWhatIsLeft) {
   EXPECT_TRUE(sent(0)["NodeNameToVictims"].is_null());
 }
 
-TEST_F(ExtenderCallsTest, ANodeThatWasSentWithoutVictimsMayComeBackSo) {
+TEST_F(ExtenderCallsTest, ANodeSentWithoutVictimsMayBeReturnedWithoutVictims) {
   add().preempt_verb = "preempt";
   api_.answer(podJson());
   server_.enqueue(answerJson(200, R"({"NodeNameToMetaVictims":{"n1":{"Pods":[]}}})"));
@@ -336,7 +337,7 @@ TEST_F(ExtenderCallsTest, PreemptSendsCompleteVictimsToAnExtenderWithoutACache) 
   EXPECT_EQ(sent(0)["NodeNameToVictims"]["n2"]["Pods"][0]["metadata"]["annotations"]["a"], "b");
 }
 
-TEST_F(ExtenderCallsTest, VictimsThatAnExtenderChoseAreSentToTheNextOneWhole) {
+TEST_F(ExtenderCallsTest, VictimsThatOneExtenderChoseAreSentToTheNextAsCompletePods) {
   add().preempt_verb = "first";
   add().preempt_verb = "second";
   configs_.back().node_cache_capable = false;
@@ -369,7 +370,7 @@ TEST_F(ExtenderCallsTest, VictimsThatAreNotOnTheNodeAreAnErrorUnlessIgnorable) {
   }
 }
 
-TEST_F(ExtenderCallsTest, VictimsThatCannotBeAreErrorsUnlessIgnorable) {
+TEST_F(ExtenderCallsTest, EmptyVictimListsAndUnknownNodesAreErrorsUnlessIgnorable) {
   for (const bool ignorable : {false, true}) {
     configs_.clear();
     clients_.clear();
@@ -425,14 +426,14 @@ TEST_F(ExtenderBindTest, HandsTheBindingToTheExtender) {
   EXPECT_THAT(api_.calls(), IsEmpty());
 }
 
-TEST_F(ExtenderBindTest, OtherPodsAreBoundAsEver) {
+TEST_F(ExtenderBindTest, OtherPodsAreBoundThroughTheApiServer) {
   add().bind_verb = "bind";
   api_.answer("{}");
   EXPECT_EQ(bind(false).first, BindOutcome::kBound);
   EXPECT_EQ(server_.requestCount(), 0U);
 }
 
-TEST_F(ExtenderBindTest, ItsRefusalIsToldAndItsSilenceIsLookedInto) {
+TEST_F(ExtenderBindTest, AnErrorRejectsTheBindAndNoResponseLeavesItUnknown) {
   add().bind_verb = "bind";
   server_.enqueue(answerJson(200, R"({"Error":"no device left"})"));
   EXPECT_EQ(bind(), std::pair(BindOutcome::kRejected, std::string("no device left")));
@@ -441,7 +442,7 @@ TEST_F(ExtenderBindTest, ItsRefusalIsToldAndItsSilenceIsLookedInto) {
   EXPECT_EQ(bind().first, BindOutcome::kUnknown) << "it may have bound the pod";
 }
 
-TEST_F(ExtenderBindTest, AStatusIsARefusalThatIsTold) {
+TEST_F(ExtenderBindTest, AnHttpErrorFailsTheBindWithItsStatusCode) {
   add().bind_verb = "bind";
   server_.enqueue(answerJson(500, "{}"));
   const auto [outcome, message] = bind();
@@ -484,7 +485,7 @@ TEST_F(ExtenderBindTest, ASlowExtenderDelaysNoOtherBind) {
   writes.stop({});
 }
 
-TEST_F(ExtenderBindTest, AnIgnorableOneThatFailsIsReplaced) {
+TEST_F(ExtenderBindTest, BindsThroughTheApiServerIfAnIgnorableExtenderFails) {
   add().bind_verb = "bind";
   configs_.back().ignorable = true;
   server_.enqueue(answerJson(500, "{}"));

@@ -1,4 +1,4 @@
-// A failed pod leaves the cache at once, and whoever listens learns how it ended.
+// A failed pod is removed from the cache immediately, and the handlers receive its final state.
 #include "cmd/scheduler/watch/failed_pods.h"
 
 #include <gmock/gmock.h>
@@ -42,7 +42,7 @@ TEST_F(FailedPodsTest, APodThatFailsIsDeletedWithItsLastState) {
   EXPECT_EQ(cache_.size(), 0U);
 }
 
-TEST_F(FailedPodsTest, ListsAreFreedOfThemAndTellOfThoseThatFailedMeanwhile) {
+TEST_F(FailedPodsTest, AListOmitsFailedPodsAndReportsNewlyFailedOnesAsDeleted) {
   feed_.replaced({pod("old", "Failed", "1"), pod("a", "Running", "2")}, {}, "2");
   EXPECT_THAT(deletions_.seen, IsEmpty());
   EXPECT_EQ(cache_.size(), 1U);

@@ -1,4 +1,4 @@
-// What the answers of the API server mean to the rebalancer.
+// Tests how the rebalancer's adapter interprets the API server's responses.
 #include "cmd/scheduler/rebalance/live_cluster.h"
 
 #include <gmock/gmock.h>
@@ -34,7 +34,7 @@ class LiveClusterTest : public ::testing::Test {
   LiveCluster cluster_{access_, {}};
 };
 
-TEST_F(LiveClusterTest, OnlySomeRefusalsShowThatAPodStays) {
+TEST_F(LiveClusterTest, MapsEvictionErrorsToTheirOutcomes) {
   const char* by_webhook = R"(admission webhook "drain.test" denied the request: later)";
   EXPECT_EQ(evictionAfter(429, "it would violate the pod's disruption budget", false), kTryLater);
   EXPECT_EQ(evictionAfter(429, by_webhook, false), kDeferred);
@@ -46,7 +46,7 @@ TEST_F(LiveClusterTest, OnlySomeRefusalsShowThatAPodStays) {
   EXPECT_EQ(evictionAfter(504, "", true), kTryLater) << "a webhook may hang for this pod alone";
 }
 
-TEST_F(LiveClusterTest, WritesTheHistoryOnTheVersionThatItHasRead) {
+TEST_F(LiveClusterTest, WritesTheHistoryWithTheResourceVersionThatItRead) {
   EXPECT_EQ(savingAfter(409), base::Code::kConflict);
   EXPECT_THAT(api_.calls().at(0).body, HasSubstr(R"("resourceVersion":"7")"));
   EXPECT_EQ(savingAfter(404), base::Code::kConflict) << "the next load creates it again";

@@ -13,7 +13,7 @@ std::variant<Options, EarlyExit> parse(std::vector<const char*> arguments) {
   return parseOptions(static_cast<int>(arguments.size()), arguments.data());
 }
 
-TEST(Options, WithoutFlagsAreTheDefaultsOfKubeScheduler) {
+TEST(Options, DefaultsMatchKubeScheduler) {
   const auto options = std::get<Options>(parse({}));
   EXPECT_EQ(options.secure_port, 10259);
   EXPECT_EQ(options.bind_address, "0.0.0.0");
@@ -32,7 +32,7 @@ TEST(Options, TheEvictionWebhookNeedsACertificateAndAPortOfItsOwn) {
   EXPECT_TRUE(std::holds_alternative<EarlyExit>(parse({"--eviction-webhook-port=10259", folder})));
 }
 
-TEST(Options, EveryFlagOfTheDesignIsUnderstood) {
+TEST(Options, ParsesTheMainFlags) {
   const auto options = std::get<Options>(
       parse({"--config", "/c", "--kubeconfig", "/k", "--scheduler-name", "s",
              "--leader-elect=false", "--leader-elect-resource-name", "l",
@@ -50,8 +50,8 @@ TEST(Options, EveryFlagOfTheDesignIsUnderstood) {
   EXPECT_EQ(options.verbosity, 2);
 }
 
-// For /flagz.
-TEST(Options, EveryFlagIsToldWithItsValue) {
+// The page /flagz shows these values.
+TEST(Options, ReportsEveryFlagWithItsValue) {
   const auto typed = std::get<Options>(
       parse({"--leader-elect=false", "-v", "2", "--scheduler-name=s", "--verify-caches"}));
   const auto& flags = typed.flags;
@@ -68,14 +68,14 @@ TEST(Options, EveryFlagIsToldWithItsValue) {
   EXPECT_EQ(defaults.at("resource-claims"), "true");
   EXPECT_EQ(defaults.at("config"), "") << "not typed, and there is no default";
   EXPECT_EQ(defaults.count("help") + defaults.count("version"), 0);
-  // All that --help shows.
+  // Every reported flag must also appear in --help.
   const std::string help = std::get<EarlyExit>(parse({"--help"})).text;
   for (const auto& [name, value] : defaults) EXPECT_THAT(help, HasSubstr("--" + name));
   EXPECT_EQ(defaults.size(), 22);
 }
 
-// Flags are copied from kube-scheduler, and the chart adds its own before them.
-TEST(Options, FeatureGatesAreCollected) {
+// Users copy --feature-gates from kube-scheduler, and the chart may have set the flag already.
+TEST(Options, RepeatedFeatureGatesFlagsAreMerged) {
   const auto options = std::get<Options>(
       parse({"--feature-gates=AllAlpha=true,VolumeLimitScaling=false", "--feature-gates",
              "StorageCapacityScoring=false", "--leader-elect"}));
@@ -87,7 +87,7 @@ TEST(Options, FeatureGatesAreCollected) {
             "AllAlpha=true,VolumeLimitScaling=false,StorageCapacityScoring=false");
 }
 
-TEST(Options, TheEmulatedVersionIsWrittenAsForKubernetesServers) {
+TEST(Options, TheEmulatedVersionUsesKubernetesSyntax) {
   EXPECT_EQ(std::get<Options>(parse({})).emulated_minor, std::nullopt);
   EXPECT_EQ(std::get<Options>(parse({"--emulated-version=1.36"})).emulated_minor, 36);
   EXPECT_EQ(std::get<Options>(parse({"--emulated-version", "kube=1.37"})).emulated_minor, 37);
@@ -95,7 +95,7 @@ TEST(Options, TheEmulatedVersionIsWrittenAsForKubernetesServers) {
             std::chrono::seconds(90));
 }
 
-TEST(Options, AGateMayDependOnOneOfAnotherFlag) {
+TEST(Options, AFeatureGateMayDependOnAGateInAnotherFlag) {
   const std::string gangs = "--feature-gates=TopologyAwareWorkloadScheduling=true";
   EXPECT_TRUE(std::holds_alternative<Options>(
       parse({gangs.c_str(), "--feature-gates=GenericWorkload=true"})));
@@ -105,7 +105,7 @@ TEST(Options, AGateMayDependOnOneOfAnotherFlag) {
                                    "but depends on features that are disabled: [GenericWorkload]"));
 }
 
-// Where it is not pinned, the API server may have another version tomorrow.
+// Without a pinned version the gate is accepted, because the API server's version can change.
 TEST(Options, ALockedGateIsRefusedForAPinnedVersion) {
   EXPECT_TRUE(std::holds_alternative<Options>(parse({"--feature-gates=HostnameOverride=0"})));
   EXPECT_TRUE(std::holds_alternative<Options>(
@@ -121,7 +121,7 @@ TEST(Options, LeaderElectNeedsNoValue) {
   EXPECT_EQ(std::get<Options>(parse({"--leader-elect=true"})).leader_elect, true);
 }
 
-// What the chart gives comes before its extraArgs.
+// The chart puts extraArgs after its own flags, so that users can override them.
 TEST(Options, TheLastValueOfARepeatedFlagWins) {
   const auto options = std::get<Options>(
       parse({"--secure-port=10259", "--logging-format=json", "--v=2", "--leader-elect=false",
@@ -150,7 +150,7 @@ TEST(Options, AShortFlagTakesItsValueAfterAnEqualsSign) {
   EXPECT_EQ(std::get<Options>(parse({"-v4"})).verbosity, 4);
 }
 
-TEST(Options, TrueAndFalseAreWrittenAsInGo) {
+TEST(Options, BooleansAcceptTheSameSpellingsAsGo) {
   for (const char* yes : {"true", "True", "TRUE", "t", "T", "1"}) {
     const auto options =
         std::get<Options>(parse({("--leader-elect=" + std::string(yes)).c_str(),
@@ -166,7 +166,7 @@ TEST(Options, TrueAndFalseAreWrittenAsInGo) {
   }
 }
 
-TEST(Options, HelpTeachesAndEndsWithZero) {
+TEST(Options, HelpShowsFlagsAndExamplesAndExitsWithZero) {
   const auto exit = std::get<EarlyExit>(parse({"--help"}));
   EXPECT_EQ(exit.code, 0);
   for (const char* word :
@@ -175,14 +175,14 @@ TEST(Options, HelpTeachesAndEndsWithZero) {
   }
 }
 
-TEST(Options, VersionNamesVersionAndCommit) {
+TEST(Options, VersionPrintsTheVersionAndCommit) {
   const auto exit = std::get<EarlyExit>(parse({"--version"}));
   EXPECT_EQ(exit.code, 0);
   EXPECT_THAT(exit.text, HasSubstr("stowage-scheduler 0."));
   EXPECT_THAT(exit.text, HasSubstr("commit "));
 }
 
-TEST(Options, WrongCommandLinesEndWithTwoAndSayWhatToDo) {
+TEST(Options, InvalidCommandLinesExitWithTwoAndExplainTheError) {
   const std::vector<std::pair<std::vector<const char*>, const char*>> table = {
       {{"--colour"}, "--colour"},
       {{"--secure-port", "70000"}, "--secure-port"},

@@ -1,4 +1,4 @@
-// Every arg of the configuration reaches the profile that decides.
+// Tests that the plugin args in the configuration file reach the scheduling profiles.
 #include "cmd/scheduler/config/profiles.h"
 
 #include <gmock/gmock.h>
@@ -70,7 +70,7 @@ scheduling::Profile profile(std::size_t index) {
   return config.has_value() ? schedulingProfiles(*config).at(index) : scheduling::Profile();
 }
 
-TEST(SchedulingProfiles, CarryTheArgsOfScores) {
+TEST(SchedulingProfiles, ContainTheConfiguredArgsOfScorePlugins) {
   const scheduling::Profile all = profile(0);
   EXPECT_EQ(all.scheduler_name, "all");
   const auto& fit = all.args.get<NodeResourcesFitArgs>();
@@ -89,7 +89,7 @@ TEST(SchedulingProfiles, CarryTheArgsOfScores) {
   EXPECT_EQ(packing.window, 99);
 }
 
-TEST(SchedulingProfiles, CarryTheArgsOfAffinityAndSpreading) {
+TEST(SchedulingProfiles, ContainTheConfiguredArgsOfAffinityAndSpreading) {
   const scheduling::Profile all = profile(0);
   const auto& added = all.args.get<NodeAffinityArgs>();
   ASSERT_TRUE(added.required.has_value());
@@ -120,7 +120,7 @@ TEST(SchedulingProfiles, HaveUpstreamsArgsByDefault) {
   EXPECT_EQ(plain.args.get<VolumeBindingArgs>().bindTimeout(), std::chrono::seconds(600));
 }
 
-TEST(Extenders, ThoseThatMayBeIgnoredAreAskedLast) {
+TEST(Extenders, IgnorableExtendersAreCalledLast) {
   const auto config = config::loadSchedulerConfig(R"(
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
@@ -142,7 +142,7 @@ extenders:
   EXPECT_TRUE(specs[2].filters);
 }
 
-TEST(Extenders, ResourcesTheyAloneLookAtAreIgnoredBesideThoseOfTheProfile) {
+TEST(Extenders, IgnoredManagedResourcesAreAddedToTheProfilesIgnoredResources) {
   const auto config = config::loadSchedulerConfig(R"(
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration

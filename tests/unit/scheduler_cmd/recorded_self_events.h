@@ -1,5 +1,5 @@
-// RecordedSelfEvents: the scheduler's events about itself, as they would reach the API server. Not
-// thread safe but for what SelfEvents is.
+// Records the events that the scheduler writes about itself, as the API server would receive them.
+// Only sink() may be used from several threads.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -19,9 +19,9 @@ class RecordedSelfEvents {
     recorder_.start();
   }
   SelfEvents& sink() { return events_; }
-  // False when fewer were written within ten seconds.
+  // Returns false if fewer than `count` events were written within ten seconds.
   bool waitFor(std::size_t count) { return api_.waitForCalls(count); }
-  // What was written, once the recorder has nothing left to do; the last call.
+  // Stops the recorder and returns all written events, so call this last.
   std::vector<nlohmann::json> written() {
     recorder_.stop(std::chrono::seconds(10));
     std::vector<nlohmann::json> out;
@@ -32,7 +32,7 @@ class RecordedSelfEvents {
  private:
   base::SystemClock clock_;
   testing::ScriptedApiClient api_;
-  // One writer keeps the order of the events.
+  // A single worker writes the events in order.
   k8sclient::EventRecorder recorder_{
       {.workers = 1, .series = {}}, api_, clock_, 1, base::nullMetricSink()};
   SelfEvents events_{

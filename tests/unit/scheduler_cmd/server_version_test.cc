@@ -1,4 +1,5 @@
-// What /version says, and when the scheduler follows API servers to another version.
+// Tests how the response of /version is parsed, and when the scheduler switches to the API servers'
+// new version.
 #include "cmd/scheduler/config/server_version.h"
 
 #include <gmock/gmock.h>
@@ -10,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 using ::testing::HasSubstr;
 
-TEST(ServerVersion, IsReadFromTheAnswer) {
+TEST(ServerVersion, IsParsedFromTheResponse) {
   const auto version = readServerVersion(
       R"({"major":"1","minor":"36","gitVersion":"v1.36.3","goVersion":"go1.26"})");
   ASSERT_TRUE(version);
@@ -18,14 +19,14 @@ TEST(ServerVersion, IsReadFromTheAnswer) {
   EXPECT_EQ(version->name, "v1.36.3");
 }
 
-TEST(ServerVersion, OfAProviderMayHaveAPlus) {
+TEST(ServerVersion, AcceptsAPlusAfterTheMinorVersion) {
   const auto version = readServerVersion(R"({"major":"1","minor":"37+"})");
   ASSERT_TRUE(version);
   EXPECT_EQ(version->minors, (ServerMinors{37, 37}));
   EXPECT_EQ(version->name, "v1.37+");
 }
 
-TEST(ServerVersion, MayEmulateAnOlderOne) {
+TEST(ServerVersion, UsesEmulationMinorOnlyIfItIsOlder) {
   const auto with = [](const std::string& emulation) {
     return readServerVersion(R"({"major":"1","minor":"37","emulationMinor":)" + emulation + "}");
   };
@@ -35,7 +36,7 @@ TEST(ServerVersion, MayEmulateAnOlderOne) {
     EXPECT_EQ(with(other)->minors, (ServerMinors{37, 37})) << other;
 }
 
-TEST(ServerVersion, AnythingElseIsAnError) {
+TEST(ServerVersion, AMalformedResponseIsAnError) {
   for (const char* answer :
        {"", "<html>", "[]", "{}", R"({"major":"2","minor":"0"})", R"({"major":"1","minor":"x"})",
         R"({"major":"1","minor":"-3"})", R"({"major":"1","minor":"99999999999"})",
@@ -48,7 +49,7 @@ TEST(ServerVersion, AnythingElseIsAnError) {
 
 class VersionChoiceTest : public ::testing::Test {
  protected:
-  // One answer after each ten seconds; how many of them changed the version.
+  // Reports one version every ten seconds. Returns how often the chosen version changed.
   int answers(const std::vector<int>& minors) {
     int changes = 0;
     for (const int minor : minors) {
@@ -65,14 +66,14 @@ class VersionChoiceTest : public ::testing::Test {
   base::SteadyTime now_{1h};
 };
 
-TEST_F(VersionChoiceTest, TheFirstAnswerCountsAtOnce) {
+TEST_F(VersionChoiceTest, TheFirstVersionIsAdoptedImmediately) {
   EXPECT_FALSE(choice_.followed());
   EXPECT_EQ(answers({36}), 1);
   EXPECT_EQ(choice_.followed(), (ServerMinors{36, 36}));
   EXPECT_EQ(answers(times(100, 36)), 0);
 }
 
-TEST_F(VersionChoiceTest, WhileBothVersionsAnswerTheOldOneStays) {
+TEST_F(VersionChoiceTest, KeepsTheOldVersionWhileAnyServerStillReportsIt) {
   answers({36});
   for (int i = 0; i < 20; ++i) {
     EXPECT_EQ(answers(times(30, 37)), 0) << "290 s of 1.37 alone";
@@ -81,7 +82,7 @@ TEST_F(VersionChoiceTest, WhileBothVersionsAnswerTheOldOneStays) {
   EXPECT_EQ(choice_.followed(), (ServerMinors{36, 36}));
 }
 
-TEST_F(VersionChoiceTest, ChangesOnceWhenOnlyTheNewVersionHasAnsweredForTheWholeTime) {
+TEST_F(VersionChoiceTest, SwitchesOnceAfterOnlyTheNewVersionWasSeenForTheWholeDelay) {
   answers({36, 37, 36, 37, 37, 36});
   EXPECT_EQ(answers(times(30, 37)), 0);
   EXPECT_EQ(answers(times(1, 37)), 1);
@@ -89,14 +90,14 @@ TEST_F(VersionChoiceTest, ChangesOnceWhenOnlyTheNewVersionHasAnsweredForTheWhole
   EXPECT_EQ(answers(times(100, 37)), 0);
 }
 
-TEST_F(VersionChoiceTest, FollowsADowngradeInTheSameWay) {
+TEST_F(VersionChoiceTest, SwitchesAfterTheSameDelayOnADowngrade) {
   answers({37});
   EXPECT_EQ(answers(times(30, 36)), 0);
   EXPECT_EQ(answers({36}), 1);
   EXPECT_EQ(choice_.followed(), (ServerMinors{36, 36}));
 }
 
-TEST_F(VersionChoiceTest, AThirdVersionStartsTheTimeAgain) {
+TEST_F(VersionChoiceTest, AThirdVersionRestartsTheDelay) {
   answers({35});
   answers(times(20, 36));
   EXPECT_EQ(answers(times(30, 37)), 0);
@@ -104,8 +105,8 @@ TEST_F(VersionChoiceTest, AThirdVersionStartsTheTimeAgain) {
   EXPECT_EQ(choice_.followed(), (ServerMinors{37, 37}));
 }
 
-// The servers that did not answer may have been of the old version.
-TEST_F(VersionChoiceTest, ALongSilenceStartsTheTimeAgain) {
+// The servers that did not respond in that time may still have run the old version.
+TEST_F(VersionChoiceTest, ALongGapBetweenResponsesRestartsTheDelay) {
   answers({36});
   answers(times(20, 37));
   now_ += 10min;

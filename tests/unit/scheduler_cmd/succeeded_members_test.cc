@@ -9,7 +9,7 @@
 namespace stowage::scheduler_cmd {
 namespace {
 
-TEST(SucceededMembersTest, APodThatLeavesItsGangIsDeletedAsItsMember) {
+TEST(SucceededMembersTest, APodThatLeavesItsGangIsReportedAsADeletedMember) {
   struct LastDeletion final : k8sclient::CacheHandler<kubeapi::Pod> {
     void onDelete(const Object& last, bool /*final_state_unknown*/) override { pod = last; }
     kubeapi::PodPtr pod;

@@ -17,7 +17,7 @@ TEST(BindConfirmationStates, DoublesThePauseBetweenReadsUpToALimit) {
   }
 }
 
-TEST(BindConfirmationStates, RepeatsThreeTimesAndResetsThePauseBetweenReads) {
+TEST(BindConfirmationStates, RepeatsABindThreeTimesAndResetsThePauseBetweenReads) {
   BindConfirmation confirmation;
   const base::SteadyTime now{};
   EXPECT_FALSE(confirmation.isRepeat());
@@ -33,7 +33,7 @@ TEST(BindConfirmationStates, RepeatsThreeTimesAndResetsThePauseBetweenReads) {
   EXPECT_FALSE(confirmation.canRepeat());
 }
 
-TEST(BindConfirmationStates, KeepsTheLastUnclearAnswer) {
+TEST(BindConfirmationStates, KeepsTheLastAmbiguousResponse) {
   BindConfirmation confirmation;
   confirmation.recordUnclearAnswer(BindOutcome::kUnknown, "timeout");
   EXPECT_TRUE(confirmation.outcomeWasUnknown());

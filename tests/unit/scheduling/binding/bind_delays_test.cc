@@ -1,4 +1,5 @@
-// When a bind waits for another scheduler or for a DaemonSet, and how the wait ends.
+// Tests when a bind is delayed for the pods of another scheduler or of a DaemonSet, and how the
+// delay ends.
 #include "scheduling/plugins/dynamic_resources/dynamic_resources_args.h"
 #include "unit/scheduling/gangs/gang_fixture.h"
 
@@ -39,7 +40,7 @@ TEST_F(BindDelays, APodThatFitsBesideAllOthersDoesNotWait) {
   EXPECT_EQ(sent(), "ours");
 }
 
-TEST_F(BindDelays, TheOtherPodsCountTogether) {
+TEST_F(BindDelays, TheRequestsOfCompetingPodsAreSummed) {
   for (const char* name : {"a", "b"}) h.add(theirs(name, "2"));
   submit(wanting("ours", "1", 0));
   EXPECT_EQ(sent(), "");
@@ -47,7 +48,7 @@ TEST_F(BindDelays, TheOtherPodsCountTogether) {
   EXPECT_EQ(sent(), "ours");
 }
 
-TEST_F(BindDelays, ALoserIsUnschedulableAndNamesTheWinner) {
+TEST_F(BindDelays, APodThatLosesItsNodeIsUnschedulableAndNamesTheOtherScheduler) {
   h.add(theirs("theirs", "3"));
   submit(wanting("ours", "3", 0));
   placeTheirs("theirs", "n");
@@ -57,7 +58,7 @@ TEST_F(BindDelays, ALoserIsUnschedulableAndNamesTheWinner) {
   EXPECT_THAT(h.notes("CapacityYielded"), ElementsAre(HasSubstr("default-scheduler")));
 }
 
-TEST_F(BindDelays, OtherPodsAreBoundMeanwhileAndTheWaitEnds) {
+TEST_F(BindDelays, TheDelayBlocksNoOtherPodAndEndsAfterTwoSeconds) {
   h.add(theirs("theirs", "1").hostPort(80));
   submit(wanting("ours", "1", 0).hostPort(80));
   submit(wanting("plain", "1", 0));
@@ -68,7 +69,7 @@ TEST_F(BindDelays, OtherPodsAreBoundMeanwhileAndTheWaitEnds) {
   EXPECT_EQ(sent(), "plain ours");
 }
 
-TEST_F(BindDelays, APodThatHasPassedUpTheCapacityCountsOnlyForNewCapacity) {
+TEST_F(BindDelays, APodThatLeftFreeCapacityUnusedCompetesOnlyForNewCapacity) {
   h.add(theirs("theirs", "3"));
   pass(2s);
   submit(wanting("first", "3", 0));
@@ -77,7 +78,7 @@ TEST_F(BindDelays, APodThatHasPassedUpTheCapacityCountsOnlyForNewCapacity) {
   EXPECT_EQ(sent(), "first");
 }
 
-TEST_F(BindDelays, ThePodOfAnAbsentSchedulerDoesNotCountForNewCapacity) {
+TEST_F(BindDelays, APodOfAnAbsentSchedulerDoesNotCompeteForNewCapacity) {
   h.add(running("old", "n", "3"));
   h.add(makePod("orphan").cpu("3").scheduler("absent"));
   pass(2s);
@@ -86,7 +87,7 @@ TEST_F(BindDelays, ThePodOfAnAbsentSchedulerDoesNotCountForNewCapacity) {
   EXPECT_EQ(sent(), "ours");
 }
 
-TEST_F(BindDelays, TheBacklogOfABusySchedulerCounts) {
+TEST_F(BindDelays, OldPendingPodsOfABusySchedulerDelayTheBind) {
   for (const char* name : {"a", "b"}) h.add(makePod(name).cpu("3").scheduler("default-scheduler"));
   pass(20s);
   placeTheirs("a", "another-node");
@@ -94,7 +95,7 @@ TEST_F(BindDelays, TheBacklogOfABusySchedulerCounts) {
   EXPECT_EQ(sent(), "");
 }
 
-TEST_F(BindDelays, AntiAffinityReachesTheOtherNodesOfTheZone) {
+TEST_F(BindDelays, AConflictingPodElsewhereInTheZoneCancelsTheBind) {
   h.add(node("m").zone("a"));
   h.add(theirs("theirs", "1").requireNodeName("m").antiAffinity("app=db", kZone));
   submit(wanting("ours", "1", 0).label("app", "db").requireNodeName("n"));
@@ -103,7 +104,7 @@ TEST_F(BindDelays, AntiAffinityReachesTheOtherNodesOfTheZone) {
   EXPECT_EQ(sent(), "");
 }
 
-TEST_F(BindDelays, TheLeastImportantPodGivesUpTheNode) {
+TEST_F(BindDelays, ThePodWithTheLowestPriorityGivesUpTheNode) {
   h.add(theirs("theirs", "2"));
   h.add(theirs("another", "2"));
   submit(wanting("low", "2", 0));
@@ -113,13 +114,13 @@ TEST_F(BindDelays, TheLeastImportantPodGivesUpTheNode) {
   EXPECT_EQ(sent(), "high");
 }
 
-TEST_F(BindDelays, APreemptorDoesNotYieldToALowerPriority) {
+TEST_F(BindDelays, APreemptorDoesNotWaitForACompetitorWithALowerPriority) {
   h.add(theirs("theirs", "3"));
   submit(wanting("ours", "3", 1).nominated("n"));
   EXPECT_EQ(sent(), "ours");
 }
 
-TEST_F(BindDelays, APodThatWouldPreemptDoesNotLetALowerPriorityIn) {
+TEST_F(BindDelays, APendingPodDoesNotYieldFreedCapacityToALowerPriority) {
   h.add(running("old", "n", "3", 1));
   h.add(theirs("theirs", "3"));
   submit(wanting("ours", "3", 1));
@@ -128,7 +129,7 @@ TEST_F(BindDelays, APodThatWouldPreemptDoesNotLetALowerPriorityIn) {
   EXPECT_EQ(sent(), "ours");
 }
 
-TEST_F(BindDelays, AReplacementThatDoesNotExistYetCounts) {
+TEST_F(BindDelays, WaitsForTheReplacementOfAnotherSchedulersDeletedPod) {
   h.add(theirs("old", "3").owner("ReplicaSet", "web").node("n"));
   submit(wanting("ours", "3", 0));
   end("old");
@@ -140,7 +141,7 @@ TEST_F(BindDelays, AReplacementThatDoesNotExistYetCounts) {
   EXPECT_EQ(sent(), "ours");
 }
 
-TEST_F(BindDelays, OfTwoInstallationsOneGoesFirstOnANewNode) {
+TEST_F(BindDelays, OneOfTwoStowageInstallationsWaitsLessSoThatItBindsFirst) {
   h.add(node("n").label("ready", "true"));
   h.add(theirs("theirs", "3").scheduler("stowage-second"));
   submit(wanting("ours", "3", 0));
@@ -159,7 +160,7 @@ TEST_F(BindDelays, AGangThatLosesANodeBindsNoMember) {
   for (const auto& patch : h.status.patches) EXPECT_EQ(patch.reason, "Unschedulable");
 }
 
-TEST_F(BindDelays, ANodeThatIsDeletedMeanwhileGetsNoPod) {
+TEST_F(BindDelays, ANodeThatIsDeletedDuringTheDelayGetsNoPod) {
   h.add(theirs("theirs", "3"));
   submit(wanting("ours", "3", 0));
   h.scheduler->handle(scheduling::NodeChange{node("n"), nullptr});
@@ -168,7 +169,7 @@ TEST_F(BindDelays, ANodeThatIsDeletedMeanwhileGetsNoPod) {
   EXPECT_EQ(h.scheduler->assumedPods(), 0U);
 }
 
-TEST_F(BindDelays, ZeroTurnsTheWaitOff) {
+TEST_F(BindDelays, AYieldPeriodOfZeroDisablesTheDelay) {
   scheduling::SchedulerOptions changed;
   changed.profiles = {scheduling::defaultProfile("stowage-scheduler")};
   changed.profiles[0].args.edit<scheduling::DynamicResourcesArgs>().yield_period = 0s;
@@ -214,7 +215,7 @@ TEST_F(BindDelays, TheWaitForADaemonSetEndsWithItsNewPod) {
   EXPECT_EQ(sent(), "ours");
 }
 
-TEST_F(BindDelays, ACollisionThatRemainsIsCounted) {
+TEST_F(BindDelays, AKubeletRejectionAfterACollisionIsCounted) {
   h.add(running("ours", "n", "3"));
   PodBuilder rejected = theirs("theirs", "3").node("n").phase("Pending");
   h.add(rejected);
@@ -223,7 +224,7 @@ TEST_F(BindDelays, ACollisionThatRemainsIsCounted) {
   EXPECT_EQ(h.metrics.value("stowage_scheduler_rejected_pods_total", "scheduler=other"), 1);
 }
 
-TEST_F(BindDelays, APodThatWasCreatedWithItsNodeIsNoCollision) {
+TEST_F(BindDelays, ARejectedPodThatWasCreatedWithANodeNameIsNotCounted) {
   h.add(running("ours", "n", "3"));
   PodBuilder rejected = theirs("theirs", "3").node("n").phase("Pending");
   rejected.edit().spec.created_with_node = true;
@@ -233,7 +234,7 @@ TEST_F(BindDelays, APodThatWasCreatedWithItsNodeIsNoCollision) {
   EXPECT_EQ(h.metrics.value("stowage_scheduler_rejected_pods_total", "scheduler=other"), 0);
 }
 
-TEST_F(BindDelays, TheProfileSetsTheWait) {
+TEST_F(BindDelays, TheProfileSetsTheLengthOfTheDelay) {
   scheduling::SchedulerOptions changed;
   changed.profiles = {scheduling::defaultProfile("stowage-scheduler")};
   changed.profiles[0].yield_period = 10s;

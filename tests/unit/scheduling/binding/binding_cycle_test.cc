@@ -1,4 +1,4 @@
-// Answers to binds in every order with what the watch shows: no pod is bound twice, none is lost.
+// Delivers bind responses and watch events in different orders. No pod may be bound twice or lost.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -17,7 +17,7 @@ using ::testing::SizeIs;
 
 class BindingTest : public ::testing::Test {
  protected:
-  // One node with room for exactly one such pod; the pod is decided and its bind is under way.
+  // Adds a node with capacity for exactly one pod, and schedules a pod until its bind is in flight.
   void begin() {
     h.add(makeNode("n1").cpu("1").memory("8Gi"));
     h.add(pod());
@@ -25,7 +25,7 @@ class BindingTest : public ::testing::Test {
     ASSERT_EQ(h.boundTo("a"), "n1");
   }
   static PodBuilder pod() { return makePod("a").cpu("1"); }
-  // Whether a second pod would be placed on n1 now.
+  // Returns true if a second pod would be placed on n1 now.
   bool roomLeft() {
     h.add(makePod("probe").cpu("1"));
     h.settle();
@@ -38,7 +38,7 @@ class BindingTest : public ::testing::Test {
   SchedulerHarness h;
 };
 
-TEST_F(BindingTest, TheWatchMayBeFasterThanTheAnswer) {
+TEST_F(BindingTest, TheWatchEventMayArriveBeforeTheBindResponse) {
   begin();
   h.update(pod().node("n1"));
   EXPECT_EQ(h.scheduler->assumedPods(), 0U);
@@ -50,8 +50,9 @@ TEST_F(BindingTest, TheWatchMayBeFasterThanTheAnswer) {
   EXPECT_EQ(h.settle(), 0);
 }
 
-// Pods that wait for it hear of it, though the watch has nothing new to tell any more.
-TEST_F(BindingTest, WhoWaitsForAPodHearsOfItFromAReadAsWell) {
+// The read already shows the pod as bound, so the later watch event changes nothing. Pods with
+// affinity to that pod must still be retried.
+TEST_F(BindingTest, ABindConfirmedByAReadRequeuesPodsWithAffinityToIt) {
   const char* host = "kubernetes.io/hostname";
   h.add(makeNode("n1").cpu("4").memory("8Gi").label(host, "n1"));
   h.add(makePod("g").cpu("1").affinity("app=db", host));
@@ -68,7 +69,7 @@ TEST_F(BindingTest, WhoWaitsForAPodHearsOfItFromAReadAsWell) {
   EXPECT_EQ(h.boundTo("g"), "n1");
 }
 
-TEST_F(BindingTest, TheAnswerMayBeFasterThanTheWatch) {
+TEST_F(BindingTest, TheBindResponseMayArriveBeforeTheWatchEvent) {
   begin();
   h.answerBind(0, BindOutcome::kBound);
   EXPECT_EQ(h.scheduler->assumedPods(), 1U);
@@ -78,7 +79,7 @@ TEST_F(BindingTest, TheAnswerMayBeFasterThanTheWatch) {
   EXPECT_EQ(h.scheduler->podCount(), 1U);
 }
 
-TEST_F(BindingTest, AnOldEventOfTheUnboundPodDoesNotBringItBack) {
+TEST_F(BindingTest, AStaleEventOfTheUnboundPodDoesNotRequeueIt) {
   begin();
   h.update(pod().label("touched", "yes"));
   h.answerBind(0, BindOutcome::kBound);
@@ -89,7 +90,7 @@ TEST_F(BindingTest, AnOldEventOfTheUnboundPodDoesNotBringItBack) {
   EXPECT_THAT(h.binder.requests, SizeIs(1));
 }
 
-TEST_F(BindingTest, AnotherSchedulerWinsBeforeTheAnswer) {
+TEST_F(BindingTest, TheNodeIsFreedIfTheWatchShowsThePodBoundElsewhere) {
   begin();
   h.add(makeNode("n2").cpu("1").memory("8Gi"));
   h.update(pod().node("n2"));
@@ -100,7 +101,7 @@ TEST_F(BindingTest, AnotherSchedulerWinsBeforeTheAnswer) {
   EXPECT_TRUE(roomLeft()) << "n1 is free again";
 }
 
-TEST_F(BindingTest, AnotherSchedulerWinsAndOurAnswerIsAConflict) {
+TEST_F(BindingTest, TheNodeIsFreedIfAReadAfterAConflictShowsThePodBoundElsewhere) {
   begin();
   h.answerBind(0, BindOutcome::kConflict, "already bound");
   ASSERT_THAT(h.reader.asked, SizeIs(1));
@@ -113,7 +114,7 @@ TEST_F(BindingTest, AnotherSchedulerWinsAndOurAnswerIsAConflict) {
   EXPECT_THAT(h.notes("Scheduled"), IsEmpty());
 }
 
-TEST_F(BindingTest, AConflictWithAPodThatIsStillFreeIsTriedAgain) {
+TEST_F(BindingTest, AConflictIsRetriedIfThePodIsStillUnbound) {
   begin();
   h.answerBind(0, BindOutcome::kConflict, "gates");
   h.scheduler->handle(scheduling::PodReadAnswer{ref(), pod().build()});
@@ -123,7 +124,8 @@ TEST_F(BindingTest, AConflictWithAPodThatIsStillFreeIsTriedAgain) {
   EXPECT_THAT(h.binder.requests, SizeIs(2));
 }
 
-// For example while a webhook for bindings is down. The user has no other way to see the cause.
+// This happens while an admission webhook for bindings is down, for example. The user has no other
+// way to see the cause.
 TEST_F(BindingTest, AnErrorIsReportedOnceTheReadShowsThePodUnbound) {
   begin();
   std::size_t bind = 0;
@@ -152,8 +154,8 @@ TEST_F(BindingTest, AConflictWithATerminatingPodIsNotReported) {
   EXPECT_EQ(h.scheduler->assumedPods(), 0U);
 }
 
-// The watch shows what was read a little later, and then nothing about it is new.
-TEST_F(BindingTest, APodThatWasReadAnewIsDecidedOnAsItIsNow) {
+// The watch later delivers the same version as the read, so that event does not count as a change.
+TEST_F(BindingTest, ARetryUsesTheVersionOfThePodThatWasRead) {
   begin();
   PodBuilder grown = makePod("a").cpu("2");
   grown.edit().meta.generation = 2;
@@ -165,7 +167,7 @@ TEST_F(BindingTest, APodThatWasReadAnewIsDecidedOnAsItIsNow) {
   EXPECT_THAT(h.binder.requests, SizeIs(1)) << "n1 is too small for it";
 }
 
-TEST_F(BindingTest, AnUnknownOutcomeThatWasABindIsNotTriedAgain) {
+TEST_F(BindingTest, AnUnknownOutcomeIsNotRetriedIfThePodWasBound) {
   begin();
   h.answerBind(0, BindOutcome::kUnknown, "timeout");
   EXPECT_THAT(h.reader.asked, SizeIs(1));
@@ -177,7 +179,7 @@ TEST_F(BindingTest, AnUnknownOutcomeThatWasABindIsNotTriedAgain) {
   EXPECT_EQ(h.scheduler->assumedPods(), 0U);
 }
 
-TEST_F(BindingTest, AnUnknownOutcomeIsSettledByTheWatch) {
+TEST_F(BindingTest, AnUnknownOutcomeIsResolvedByTheWatch) {
   begin();
   h.answerBind(0, BindOutcome::kUnknown, "timeout");
   h.update(pod().node("n1"));
@@ -187,7 +189,7 @@ TEST_F(BindingTest, AnUnknownOutcomeIsSettledByTheWatch) {
   EXPECT_EQ(h.scheduler->podCount(), 1U);
 }
 
-TEST_F(BindingTest, AFailedReadIsAskedAgainAndThePodStaysAssumed) {
+TEST_F(BindingTest, AFailedReadIsRetriedAndThePodStaysAssumed) {
   begin();
   h.answerBind(0, BindOutcome::kUnknown, "timeout");
   h.scheduler->handle(scheduling::PodReadAnswer{ref(), std::nullopt});
@@ -204,7 +206,7 @@ TEST_F(BindingTest, AFailedReadIsAskedAgainAndThePodStaysAssumed) {
   EXPECT_THAT(h.binder.requests, SizeIs(1));
 }
 
-TEST_F(BindingTest, AReaderThatIsFullIsAskedLater) {
+TEST_F(BindingTest, AReadIsRetriedIfTheReadQueueIsFull) {
   begin();
   h.reader.full = true;
   h.answerBind(0, BindOutcome::kUnknown, "timeout");
@@ -229,7 +231,7 @@ TEST_F(BindingTest, ARecreatedPodOfThatNameIsNotMistakenForTheOldOne) {
   EXPECT_EQ(h.scheduler->assumedPods(), 0U);
 }
 
-TEST_F(BindingTest, ARejectedBindIsToldAndTriedAgainWithGrowingPauses) {
+TEST_F(BindingTest, ARejectedBindIsReportedAndRetriedWithBackoff) {
   begin();
   h.answerBind(0, BindOutcome::kRejected, "admission said no");
   EXPECT_THAT(h.notes("FailedScheduling"),
@@ -246,7 +248,7 @@ TEST_F(BindingTest, ARejectedBindIsToldAndTriedAgainWithGrowingPauses) {
   }
 }
 
-TEST_F(BindingTest, AGonePodIsNotComplainedAbout) {
+TEST_F(BindingTest, BindingADeletedPodReportsNoError) {
   begin();
   h.answerBind(0, BindOutcome::kGone, "not found");
   EXPECT_THAT(h.events.events, IsEmpty());
@@ -267,7 +269,7 @@ TEST_F(BindingTest, APodDeletedWhileItsBindIsUnderWayFreesItsNode) {
   EXPECT_TRUE(roomLeft());
 }
 
-TEST_F(BindingTest, ANodeMayGoWhileAPodIsAssumedOnIt) {
+TEST_F(BindingTest, ANodeMayBeDeletedWhileAPodIsAssumedOnIt) {
   begin();
   h.scheduler->handle(scheduling::NodeChange{makeNode("n1"), nullptr});
   h.answerBind(0, BindOutcome::kRejected, "node gone");
@@ -287,7 +289,7 @@ TEST_F(BindingTest, ABindToADeletedNodeMayStillSucceed) {
   EXPECT_FALSE(roomLeft()) << "it still counts when the node is back";
 }
 
-TEST_F(BindingTest, AFullBinderCostsNoAttempt) {
+TEST_F(BindingTest, AFullBindQueueDoesNotCountAsAnAttempt) {
   h.add(makeNode("n1").cpu("1").memory("8Gi"));
   h.binder.full = true;
   h.add(pod());
@@ -304,7 +306,7 @@ TEST_F(BindingTest, AFullBinderCostsNoAttempt) {
   EXPECT_EQ(h.metrics.value("scheduler_pod_scheduling_sli_duration_seconds", "attempts=1"), 1);
 }
 
-TEST_F(BindingTest, ABinderThatAnswersHasRoomAgain) {
+TEST_F(BindingTest, SchedulingResumesWhenAFullBindQueueReturnsAResponse) {
   h.add(makeNode("n1").cpu("4").memory("8Gi"));
   h.add(makePod("first"));
   h.settle();
@@ -317,7 +319,7 @@ TEST_F(BindingTest, ABinderThatAnswersHasRoomAgain) {
   EXPECT_EQ(h.boundTo("a"), "n1");
 }
 
-TEST_F(BindingTest, TheFreedNodeGoesToTheNextPod) {
+TEST_F(BindingTest, ANodeFreedByARejectedBindGoesToTheNextPod) {
   begin();
   h.add(makePod("next").cpu("1"));
   h.settle();
@@ -356,7 +358,7 @@ TEST(BindingWithoutReader, AConflictIsTriedAgainLater) {
   EXPECT_EQ(h.settle(), 1);
 }
 
-TEST(FaultBarrier, SetsOneBadPodAsideAndGoesOn) {
+TEST(FaultBarrier, QuarantinesAPodThatCausesExceptionsAndSchedulesTheOthers) {
   SchedulerHarness h;
   h.binder.fault = [](const scheduling::BindRequest& request) {
     return request.pod.name == base::Symbol("bad");

@@ -1,5 +1,5 @@
-// The extension points of the binding cycle, with a small plugin for device claims: it reserves a
-// device in memory, writes with the version that it saw, waits for the watch, and reverts.
+// Tests the extension points of the binding cycle with a small plugin for device claims. The plugin
+// reserves a device in memory, writes the claim, waits for the watch, and rolls back on failure.
 #include "scheduling/framework/binding_plugin.h"
 
 #include <gmock/gmock.h>
@@ -24,15 +24,15 @@ using ::testing::IsEmpty;
 using ::testing::SizeIs;
 using namespace std::chrono_literals;
 
-// What the test sees of the plugin, and decides for it.
+// The plugin's state, which the test inspects and controls.
 struct Devices {
   int free = 1;
   bool unreserve_throws = false;
   std::vector<std::string> calls;
-  std::vector<Symbol> nodes;  // of every call of Reserve
+  std::vector<Symbol> nodes;  // the node of each call to Reserve
 };
 
-// A PersistentVolumeClaim of the pod's name stands for its claim.
+// A PersistentVolumeClaim with the pod's name stands in for the pod's device claim.
 class DeviceClaims final : public scheduling::BindingPlugin {
  public:
   DeviceClaims(const BindingPluginEnvironment& environment, Devices& devices)
@@ -108,7 +108,7 @@ class BindingPluginTest : public ::testing::Test {
   std::unique_ptr<SchedulerHarness> harness_;
 };
 
-TEST_F(BindingPluginTest, AClaimIsReservedWrittenAwaitedAndThenThePodIsBound) {
+TEST_F(BindingPluginTest, ThePodIsBoundOnceTheWatchShowsItsWrittenClaim) {
   h().add(makePod("p"));
   h().settle();
   ASSERT_THAT(h().volumes.writes, SizeIs(1));
@@ -139,7 +139,7 @@ TEST_F(BindingPluginTest, ARefusedWriteGivesTheDeviceBackAndThePodIsTriedAgain) 
   EXPECT_THAT(h().volumes.writes, SizeIs(2));
 }
 
-TEST_F(BindingPluginTest, AFailedReserveFreesTheNodeAtOnce) {
+TEST_F(BindingPluginTest, AFailedReserveFreesTheNodeImmediately) {
   devices_.free = 0;
   h().add(makePod("p"));
   h().settle();
@@ -148,7 +148,7 @@ TEST_F(BindingPluginTest, AFailedReserveFreesTheNodeAtOnce) {
   EXPECT_THAT(h().binder.requests, IsEmpty());
 }
 
-TEST_F(BindingPluginTest, AfterAFailedReserveOtherNodesGoFirst) {
+TEST_F(BindingPluginTest, AfterAFailedReserveOtherNodesAreTriedFirst) {
   devices_.free = 0;
   h().add(makeNode("m").cpu("4").memory("8Gi"));
   h().add(makePod("p"));
@@ -169,7 +169,7 @@ TEST_F(BindingPluginTest, AFailedReserveEndsTheNominationForThatNode) {
   EXPECT_THAT(devices_.nodes, ElementsAre(Symbol("m"), Symbol("n")));
 }
 
-TEST_F(BindingPluginTest, AFullBinderUnreservesAPodOnlyIfNothingWasWrittenForIt) {
+TEST_F(BindingPluginTest, AFullBindQueueDoesNotUnreserveAPodAfterPreBind) {
   h().add(makePod("p"));
   h().settle();
   h().binder.full = true;
@@ -188,7 +188,7 @@ TEST_F(BindingPluginTest, ADeletedPodGivesItsDeviceBack) {
   EXPECT_EQ(h().scheduler->assumedPods(), 0U);
 }
 
-// One update of the watch stands for both pods.
+// A single watch event reports both the deletion of the old pod and the creation of the new one.
 TEST_F(BindingPluginTest, AnExceptionAboutADeletedPodDoesNotLoseTheNextPodOfThatName) {
   devices_.free = 2;
   h().add(makePod("p"));

@@ -90,7 +90,7 @@ class ExtensionPoints : public ::testing::Test {
   }
 };
 
-TEST_F(ExtensionPoints, EachPointRunsForAllPluginsAndPostBindWaitsForTheAnswer) {
+TEST_F(ExtensionPoints, AllPluginsRunInOrderAndPostBindWaitsForTheBindResponse) {
   expectReserve();
   expectPreBind();
   EXPECT_CALL(next_step_, Call());
@@ -115,7 +115,7 @@ TEST_F(ExtensionPoints, AWaitingPreBindHoldsUpTheNextPlugin) {
   EXPECT_CALL(next_step_, Call());
   EXPECT_CALL(second(), preBind(uid()));
   decide();
-  finish(second());  // the pod does not wait for this one
+  finish(second());  // ignored, because the pod is waiting for the first plugin
   next_step_.Call();
   finish(first());
   EXPECT_THAT(h_.binder.requests, IsEmpty());
@@ -144,7 +144,7 @@ TEST_F(ExtensionPoints, ARefusedBindUnreservesInsteadOfPostBind) {
   EXPECT_EQ(h_.scheduler->outstandingBinds(), 0U);
 }
 
-TEST_F(ExtensionPoints, AnUnclearBindKeepsTheReservationUntilThePodIsSeen) {
+TEST_F(ExtensionPoints, AnUnknownBindOutcomeKeepsTheReservationUntilThePodIsSeen) {
   expectReserve();
   expectPreBind();
   EXPECT_CALL(next_step_, Call());

@@ -11,7 +11,7 @@ GangBarrier barrierForTwoOfThree() {
   return barrier;
 }
 
-TEST(GangBarrierStates, OpensForGoodWhenEnoughMembersAreReady) {
+TEST(GangBarrierStates, OpensPermanentlyWhenEnoughMembersAreReady) {
   GangBarrier barrier = barrierForTwoOfThree();
   EXPECT_FALSE(barrier.arrive());
   EXPECT_FALSE(barrier.tryOpen());

@@ -1,4 +1,4 @@
-// The writes between the choice of a node and the bind, and what undoes them.
+// Tests the claim writes between selecting a node and binding the pod, and their rollback.
 #include "unit/scheduling/devices/device_fixture.h"
 
 namespace stowage::testing::devices {
@@ -30,7 +30,7 @@ class ClaimBinding : public Claims {
   static PodBuilder member(const char* name) { return inGang(makePod(name), "g", 2); }
 };
 
-TEST_F(ClaimBinding, APodCostsThreeWritesAndNoNomination) {
+TEST_F(ClaimBinding, APodNeedsThreeWritesAndNoNomination) {
   claims.put(newClaim("c", gpus()));
   add(withClaim(withClaim(makePod("p"), "c"), "c"));
   EXPECT_EQ(devicesOf("c"), "a/gpu-0");
@@ -73,7 +73,7 @@ TEST_F(ClaimBinding, ARefusedWriteFreesTheDevices) {
   EXPECT_EQ(nodeOf("q"), "a");
 }
 
-TEST_F(ClaimBinding, AFullWriterOnlyDelays) {
+TEST_F(ClaimBinding, AFullWriteQueueDelaysThePodWithoutAnError) {
   h().volumes.full = true;
   add(makePod("p"), gpus());
   run(1s);
@@ -93,7 +93,7 @@ TEST_F(ClaimBinding, AClaimThatAnotherSchedulerAllocatedFirstIsUsedAsItIs) {
   EXPECT_EQ(devicesOf("p"), "a/gpu-1");
 }
 
-TEST_F(ClaimBinding, TheGuardWaitsForTheWatchAndYields) {
+TEST_F(ClaimBinding, TheConflictCheckWaitsForTheWatchAndYieldsATakenDevice) {
   add(makePod("p"), gpus());
   serveWrites(1);
   think(h());
@@ -108,7 +108,7 @@ TEST_F(ClaimBinding, TheGuardWaitsForTheWatchAndYields) {
   EXPECT_EQ(conflicts("bound"), 0);
 }
 
-TEST_F(ClaimBinding, TwoSchedulersInStepDoNotYieldForEver) {
+TEST_F(ClaimBinding, TwoSchedulersThatKeepCollidingEventuallyBindBothPods) {
   HarnessOptions other;
   other.profile.scheduler_name = "other";
   start(other);
@@ -131,7 +131,7 @@ TEST_F(ClaimBinding, AConflictAfterTheBindIsOnlyReported) {
   EXPECT_EQ(devicesOf("q"), "a/gpu-1") << "p still holds its device";
 }
 
-TEST_F(ClaimBinding, AReservationThatOnlyALateWatchShowsBindsNoPod) {
+TEST_F(ClaimBinding, APodIsNotBoundOnAReservationFromAStaleWatch) {
   add(makePod("p"), gpus());
   refuseBind();
   h().claims_stall = true;
@@ -144,7 +144,7 @@ TEST_F(ClaimBinding, AReservationThatOnlyALateWatchShowsBindsNoPod) {
   EXPECT_EQ(devicesOf("p"), "a/gpu-0");
 }
 
-TEST_F(ClaimBinding, TheNextLeaderUsesWhatWasWritten) {
+TEST_F(ClaimBinding, TheNextLeaderReusesExistingAllocations) {
   add(makePod("p"), gpus());
   add(makePod("q").request(kGpuResource, "1"));
   runUntilBind();
@@ -164,7 +164,7 @@ TEST_F(ClaimBinding, TheNextLeaderFreesTheClaimsOfPodsThatNoLongerFit) {
   EXPECT_EQ(claims.all.size(), 1U);
 }
 
-TEST_F(ClaimBinding, TheNextLeaderLeavesTheDevicesOfAPodThatItsCacheShowsAsWaiting) {
+TEST_F(ClaimBinding, TheNextLeaderKeepsTheDevicesOfABoundPodDespiteAStaleCache) {
   add(makePod("p"), gpus());
   add(makePod("q").request(kGpuResource, "1"));
   runUntilBind();
@@ -191,7 +191,7 @@ TEST_F(ClaimBinding, AClaimIsFreedOnlyOnceItsPodCanBeRead) {
   EXPECT_EQ(devicesOf("p"), "");
 }
 
-TEST_F(ClaimBinding, AWaitingPodDoesNotKeepADeletedClaim) {
+TEST_F(ClaimBinding, AWaitingPodDoesNotBlockTheDeletionOfItsClaim) {
   add(makePod("p"), gpus());
   runUntilBind();
   deleteClaim("p");
@@ -211,7 +211,7 @@ TEST_F(ClaimBinding, APodWaitsForBindingConditions) {
   EXPECT_EQ(nodeOf("p"), "a");
 }
 
-TEST_F(ClaimBinding, BindingConditionsFailOrTimeOut) {
+TEST_F(ClaimBinding, AFailedOrTimedOutBindingConditionFreesTheDevices) {
   needAttachment();
   add(makePod("p"), gpus());
   add(makePod("q"), gpus());
@@ -225,7 +225,7 @@ TEST_F(ClaimBinding, BindingConditionsFailOrTimeOut) {
   EXPECT_EQ(devicesOf("q"), "");
 }
 
-TEST_F(ClaimBinding, InitContainersBorrowExtendedResources) {
+TEST_F(ClaimBinding, InitContainersReuseTheExtendedResourcesOfMainContainers) {
   publish(nvidiaGpus("a", 4));
   PodBuilder pod = makePod("p").request(kGpuResource, "1");
   pod.sidecar("side").request(kGpuResource, "1");
@@ -242,7 +242,7 @@ TEST_F(ClaimBinding, InitContainersBorrowExtendedResources) {
                                 "init container-2-request-0", "init container-1-request-1"));
 }
 
-TEST_F(ClaimBinding, ADevicePluginGoesBeforeTheSlicesOfItsNode) {
+TEST_F(ClaimBinding, ADevicePluginTakesPrecedenceOverTheSlicesOfItsNode) {
   addNode("plugin", 8);
   publish(node("plugin").allocatable(kGpuResource, "1").edit());
   for (const char* name : {"p", "q", "r", "s"}) add(makePod(name).request(kGpuResource, "1"));
@@ -253,8 +253,8 @@ TEST_F(ClaimBinding, ADevicePluginGoesBeforeTheSlicesOfItsNode) {
   EXPECT_EQ(claims.all.size(), 3U);
 }
 
-// The kubelet would wait for the claim that the status names.
-TEST_F(ClaimBinding, APodThatGoesToADevicePluginAfterAllNamesNoClaim) {
+// If the pod's status still named the deleted claim, the kubelet would wait for that claim.
+TEST_F(ClaimBinding, TheClaimIsClearedFromTheStatusIfADevicePluginServesTheRetry) {
   add(makePod("p").request(kGpuResource, "1"));
   refuseBind();
   publish(node("a").allocatable(kGpuResource, "1").edit());
@@ -274,7 +274,7 @@ TEST_F(ClaimBinding, TheNextLeaderDeletesAClaimThatADevicePluginReplaces) {
   EXPECT_THAT(claims.all, IsEmpty());
 }
 
-TEST_F(ClaimBinding, AGangThatDoesNotFitHoldsNothing) {
+TEST_F(ClaimBinding, AGangThatDoesNotFitReservesNoDevices) {
   add(member("g-0"), gpus(2));
   add(member("g-1"), gpus(2));
   EXPECT_THAT(told("g-1"), HasSubstr("cannot allocate all claims"));
@@ -287,7 +287,7 @@ TEST_F(ClaimBinding, AGangThatDoesNotFitHoldsNothing) {
   EXPECT_EQ(nodeOf("g-0") + nodeOf("g-1"), "ab");
 }
 
-TEST_F(ClaimBinding, AGangFollowsTheClaimThatItShares) {
+TEST_F(ClaimBinding, MembersThatShareAClaimMustFitOnTheSameNode) {
   addNode("b", 2);
   add(member("g-0").cpu("3"), gpus(2));
   add(withClaim(member("g-1").cpu("3"), "g-0"));
@@ -297,7 +297,7 @@ TEST_F(ClaimBinding, AGangFollowsTheClaimThatItShares) {
   EXPECT_EQ(nodeOf("g-0") + nodeOf("g-1"), "aa");
 }
 
-TEST_F(ClaimBinding, AGangStartsWithItsLastClaim) {
+TEST_F(ClaimBinding, AGangStartsWhenItsLastClaimIsCreated) {
   add(withClaim(member("g-0"), "late"));
   add(member("g-1"), gpus());
   EXPECT_EQ(nodeOf("g-1"), "");
@@ -305,7 +305,7 @@ TEST_F(ClaimBinding, AGangStartsWithItsLastClaim) {
   EXPECT_EQ(nodeOf("g-0") + nodeOf("g-1"), "aa");
 }
 
-TEST_F(ClaimBinding, AGangYieldsUntilItsLastMemberIsReady) {
+TEST_F(ClaimBinding, AGangYieldsAllItsDevicesOnAConflictBeforeItStarts) {
   needAttachment();
   add(member("g-0"), gpus());
   add(member("g-1"), gpus());

@@ -1,4 +1,5 @@
-// The scheduler selects a node for a pod with claims, or sets its condition and requeues it later.
+// Tests how the scheduler selects a node for a pod with claims, and how it reports and requeues a
+// pod that does not fit.
 #include "unit/scheduling/devices/device_fixture.h"
 
 namespace stowage::testing::devices {
@@ -7,7 +8,7 @@ namespace {
 using scheduling::ResourceAccess;
 using ::testing::StartsWith;
 
-TEST_F(Claims, APodWaitsSilentlyForItsGeneratedClaimAtFirst) {
+TEST_F(Claims, AMissingGeneratedClaimIsReportedOnlyAfterThirtySeconds) {
   addNode("a", 1);
   for (const char* name : {"p", "needs-none", "stranger", "forgotten"})
     add(withClaim(makePod(name), ""));
@@ -29,7 +30,7 @@ TEST_F(Claims, APodWaitsSilentlyForItsGeneratedClaimAtFirst) {
   EXPECT_EQ(nodeOf("forgotten"), "a");
 }
 
-TEST_F(Claims, AnAllocationOutlivesItsClassAndSlice) {
+TEST_F(Claims, AnAllocatedClaimIsUsableWithoutItsClassAndSlice) {
   addNode("a", 0);
   addNode("b", 0);
   add(makePod("p").cpu("3"), deviceClaim({devicesOfClass("gone")}));
@@ -64,7 +65,7 @@ TEST_F(Claims, APodPreemptsForCpuButNotForDevices) {
   EXPECT_EQ(h().evictor.nominations.size(), 1U);
 }
 
-TEST_F(Claims, AdminAccessHoldsNothing) {
+TEST_F(Claims, AdminAccessDoesNotOccupyTheDevice) {
   addNode("a", 1);
   auto admin = gpus();
   admin.requests[0].alternatives[0].admin_access = true;
@@ -74,7 +75,7 @@ TEST_F(Claims, AdminAccessHoldsNothing) {
   EXPECT_EQ(nodeOf("before") + nodeOf("p") + nodeOf("after"), "aaa");
 }
 
-TEST_F(Claims, ADeviceOfSeveralNodesIsTakenOnAllOfThem) {
+TEST_F(Claims, ADeviceThatSeveralNodesCanReachIsAllocatedOnlyOnce) {
   addNode("a", 0);
   addNode("b", 0);
   auto slice = nvidiaGpus("fabric", 1);
@@ -95,7 +96,7 @@ TEST_F(Claims, PackingTakesTheFullestSharedDevice) {
   EXPECT_EQ(devicesOf("p30"), "a/gpu-1");
 }
 
-TEST_F(Claims, ASelectorErrorCountsOnlyIfNoNodeFits) {
+TEST_F(Claims, ASelectorErrorIsReportedOnlyIfNoNodeFits) {
   addNode("a", 1);
   addNode("b", 0);
   auto slice = nvidiaGpus("b", 1);
@@ -108,7 +109,7 @@ TEST_F(Claims, ASelectorErrorCountsOnlyIfNoNodeFits) {
                                HasSubstr("no such key: fast")));
 }
 
-TEST_F(Claims, WhatStowageLacksIsRefusedByName) {
+TEST_F(Claims, AnUnsupportedFeatureIsNamedInThePodsCondition) {
   addNode("a", 1);
   add(makePod("cel"), gpus(1, "isURL(device.driver)"));
   EXPECT_THAT(told("cel"), AllOf(StartsWith("SchedulerError"), HasSubstr("isURL")));
@@ -122,7 +123,7 @@ TEST_F(Claims, WhatStowageLacksIsRefusedByName) {
   EXPECT_THAT(told("p"), HasSubstr("disables the plugin DynamicResources"));
 }
 
-TEST_F(Claims, OnlyPodsWithDevicesWaitForAPermission) {
+TEST_F(Claims, AMissingPermissionForClaimsBlocksOnlyPodsWithDevices) {
   addNode("a", 3);
   h().scheduler->handle(ResourceAccess<kubeapi::DeviceTaintRule>{"not served", false});
   h().scheduler->handle(ResourceAccess<ResourceClaim>{"forbidden"});
@@ -139,7 +140,7 @@ TEST_F(Claims, OnlyPodsWithDevicesWaitForAPermission) {
   EXPECT_EQ(nodeOf("p") + nodeOf("extended") + nodeOf("by-class"), "aaa");
 }
 
-TEST_F(Claims, EveryEventThatBringsADeviceEndsTheWait) {
+TEST_F(Claims, EveryEventThatMakesADeviceAvailableRequeuesThePod) {
   const auto endsWait = [&](const char* name, const std::function<void()>& change) {
     add(makePod(name).request(kGpuResource, "1"));
     run(11s);

@@ -1,5 +1,5 @@
-// Pods of another scheduler wait for the same devices. The test writes that scheduler's
-// allocations.
+// Tests pods that compete for devices with pending pods of another scheduler. The test writes that
+// scheduler's allocations.
 #include "unit/scheduling/devices/device_fixture.h"
 
 namespace stowage::testing::devices {
@@ -14,7 +14,7 @@ class Competition : public Claims {
   static PodBuilder theirs(const char* name = "theirs") {
     return makePod(name).scheduler("default-scheduler");
   }
-  // Of a new pod of ours, which leaves again.
+  // Creates a pod of ours, measures the time until it is bound, and deletes it again.
   base::Duration timeUntilBound() {
     const std::string name = fmt::format("ours-{}", pods.log.size());
     add(makePod(name), gpus());
@@ -26,7 +26,7 @@ class Competition : public Claims {
   }
 };
 
-TEST_F(Competition, ThePodYieldsWithoutHavingWrittenItsAllocation) {
+TEST_F(Competition, ThePodGivesUpAContestedDeviceBeforeWritingItsAllocation) {
   add(theirs(), gpus(2));
   add(makePod("p"), gpus(2));
   run(1s);
@@ -39,7 +39,7 @@ TEST_F(Competition, ThePodYieldsWithoutHavingWrittenItsAllocation) {
   EXPECT_EQ(nodeOf("p"), "a");
 }
 
-TEST_F(Competition, OnlyAPodThatCouldGetTheDevicesCostsTime) {
+TEST_F(Competition, OnlyAPodThatCouldUseTheSameDevicesDelaysTheBind) {
   const auto beside = [&](const PodBuilder& pod, const kubeapi::DeviceClaim& spec) {
     add(pod, spec);
     const base::Duration time = timeUntilBound();
@@ -61,7 +61,7 @@ TEST_F(Competition, OnlyAPodThatCouldGetTheDevicesCostsTime) {
   EXPECT_EQ(timeUntilBound(), 2s);
 }
 
-TEST_F(Competition, AGangWaitsOnce) {
+TEST_F(Competition, AGangIsDelayedOnceForAllItsMembers) {
   add(theirs(), gpus());
   for (const char* name : {"g-0", "g-1"}) add(inGang(makePod(name), "g", 2), gpus());
   run(1s);
@@ -70,7 +70,7 @@ TEST_F(Competition, AGangWaitsOnce) {
   EXPECT_EQ(nodeOf("g-0") + nodeOf("g-1"), "aa");
 }
 
-TEST_F(Competition, APodThatComesDuringTheWriteGetsItsTimeBeforeTheBind) {
+TEST_F(Competition, ACompetitorThatArrivesDuringTheWriteStillDelaysTheBind) {
   add(makePod("p"), gpus(2));
   serveWrites(2);
   add(theirs(), gpus());
@@ -80,12 +80,12 @@ TEST_F(Competition, APodThatComesDuringTheWriteGetsItsTimeBeforeTheBind) {
   EXPECT_EQ(nodeOf("p") + devicesOf("p"), "");
 }
 
-TEST_F(Competition, APodWhoseSchedulerIsWritingGetsMoreTime) {
+TEST_F(Competition, ANominatedCompetitorDelaysTheBindForLonger) {
   add(theirs().nominated("a"), gpus());
   EXPECT_EQ(timeUntilBound(), 10s);
 }
 
-TEST_F(Competition, ABoundPodWhoseAllocationIsNotShownYetCounts) {
+TEST_F(Competition, ABoundPodCompetesUntilTheWatchShowsItsAllocation) {
   add(theirs(), gpus());
   settle();
   pods.edit("theirs", [](auto& pod) { pod.spec.node_name = "a"; });
@@ -96,12 +96,13 @@ TEST_F(Competition, ABoundPodWhoseAllocationIsNotShownYetCounts) {
   EXPECT_THAT(writes, Not(Contains("allocate")));
 }
 
-TEST_F(Competition, APodThatWasCreatedWithANodeCostsNoTime) {
+TEST_F(Competition, APodThatWasCreatedWithANodeNameCausesNoDelay) {
   add(theirs().node("a"), gpus());
   EXPECT_EQ(timeUntilBound(), 0s);
 }
 
-// Pod p waits for a competitor that never gets a node.
+// The bind of pod p is delayed for a competitor that never gets a node. Each test makes p's node
+// unsuitable during that delay, and TearDown() checks that p gets neither a node nor devices.
 class WhileWaiting : public Competition {
  protected:
   WhileWaiting() {
@@ -116,20 +117,26 @@ class WhileWaiting : public Competition {
   }
 };
 
-TEST_F(WhileWaiting, AnotherSchedulerTakesTheRoom) { add(theirs("large").cpu("1000").node("a")); }
-TEST_F(WhileWaiting, AnotherSchedulerTakesThePort) { add(theirs("web").hostPort(80).node("a")); }
-TEST_F(WhileWaiting, AnotherSchedulerBindsAFoe) {
+TEST_F(WhileWaiting, ThePodIsNotBoundIfAnotherSchedulerTakesTheCapacity) {
+  add(theirs("large").cpu("1000").node("a"));
+}
+TEST_F(WhileWaiting, ThePodIsNotBoundIfAnotherSchedulerTakesTheHostPort) {
+  add(theirs("web").hostPort(80).node("a"));
+}
+TEST_F(WhileWaiting, ThePodIsNotBoundIfANewPodViolatesItsAntiAffinity) {
   add(theirs("foe").label("app", "foe").node("a"));
 }
-TEST_F(WhileWaiting, TheNodeIsCordoned) { publish(node("a").unschedulable().edit()); }
+TEST_F(WhileWaiting, ThePodIsNotBoundIfTheNodeIsCordoned) {
+  publish(node("a").unschedulable().edit());
+}
 
-TEST_F(WhileWaiting, TheDevicesAreTainted) {
+TEST_F(WhileWaiting, ThePodIsNotBoundIfTheDevicesAreTainted) {
   kubeapi::ResourceSlice slice = nvidiaGpus("a", 2);
   for (kubeapi::Device& device : slice.devices) device.taints = {{"hot", {}, "NoSchedule"}};
   publish(slice);
 }
 
-TEST_F(Competition, AGangStaysWholeIfAMemberWithoutDevicesLosesItsRoom) {
+TEST_F(Competition, NoMemberIsBoundIfAMemberWithoutDevicesLosesItsNode) {
   addNode("b", 0);
   add(theirs(), gpus(3));
   add(inGang(makePod("g-0").cpu("1").requireNodeName("b"), "g", 2));

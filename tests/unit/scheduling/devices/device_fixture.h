@@ -1,4 +1,5 @@
-// Claims: one scheduler in a World, and short words for tests. Not thread safe.
+// A fixture that runs one scheduler in a World, with helpers for tests of ResourceClaims. Not
+// thread safe.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -31,12 +32,12 @@ class Claims : public ::testing::Test, public World {
     return deviceClaim({devicesOfClass(kNvidiaGpu, count, selector)});
   }
   void add(const PodBuilder& pod) { pods.put(*pod.build()); }
-  // With a claim of the pod's name.
+  // Adds the pod together with a claim that has the pod's name.
   void add(const PodBuilder& pod, const kubeapi::DeviceClaim& spec) {
     claims.put(newClaim(pod.build()->meta.name, spec));
     add(withClaim(pod, pod.build()->meta.name));
   }
-  // As another scheduler does.
+  // Allocates a device to the claim, as another scheduler would.
   void allocate(const Symbol& name, const std::string& on, const Symbol& device = "gpu-0") {
     kubeapi::Allocation allocation;
     allocation.devices.emplace_back().id = {kNvidiaGpu, on, device};
@@ -65,7 +66,7 @@ class Claims : public ::testing::Test, public World {
     serveBind(h(), Fate::kRefused);
   }
 
-  // These three let everything happen first that needs no time.
+  // nodeOf(), devicesOf() and told() first call settle(), which does not advance the clock.
   std::string nodeOf(const std::string& pod) {
     settle();
     return pods.all.at(pod)->spec.node_name.str();

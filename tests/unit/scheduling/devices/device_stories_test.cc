@@ -1,6 +1,6 @@
-// Random stories of two schedulers on the same devices, judged by the objects of the API server
-// alone. STOWAGE_STORIES says how many run, and STOWAGE_FIRST_STORY the first seed. A single story
-// prints its writes.
+// Runs random scenarios (stories) in which two schedulers share devices. The checks use only the
+// objects in the API server. STOWAGE_STORIES sets the number of stories, and STOWAGE_FIRST_STORY
+// the first seed. A single story also prints its writes.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -11,16 +11,16 @@
 namespace stowage::testing::devices {
 namespace {
 
-constexpr int kNodeCores = 6;  // a pod takes one
-constexpr int kNodeGpus = 2;   // of each driver
+constexpr int kNodeCores = 6;  // each pod requests one core
+constexpr int kNodeGpus = 2;   // per driver
 constexpr int kWholeGpu = 100;
 
 using StoryCounts = std::map<std::string, double>;
 
 struct Wish {
-  Symbol claim;              // empty: an extended resource
-  int gpus = 1;              // whole ones
-  int share = 0;             // or this part of a shared one
+  Symbol claim;              // empty if the pod requests an extended resource
+  int gpus = 1;              // the number of GPUs
+  int share = 0;             // if positive, the percentage of one shared GPU
   std::string partner = {};  // the other member of its gang
 };
 
@@ -38,7 +38,8 @@ class DeviceStory : public World {
     for (const char* name : {"one", "two"}) restart(name, 0);
   }
 
-  // Kills the scheduler that makes that write, counted from 1. False: there were fewer.
+  // Runs the story, and restarts the scheduler that makes write number `fatal_write`, counted from
+  // 1. Returns false if there were fewer writes.
   bool play(std::size_t fatal_write = 0) {
     for (int i = 0; i < 600; ++i) {
       const std::string name = oneIn(2) ? "one" : "two";
@@ -50,7 +51,8 @@ class DeviceStory : public World {
     }
     const bool reached = writes.size() >= fatal_write;
     for (const auto& [name, each] : instances) each->claims_stall = each->pods_stall = false;
-    run(200s);  // less than the flush, which would hide a forgotten event
+    // This is shorter than the periodic retry of all pending pods, which would hide a missed event.
+    run(200s);
     checkRest();
     for (const auto& [name, each] : instances)
       counts_["yields"] +=
@@ -60,14 +62,15 @@ class DeviceStory : public World {
   }
 
  private:
-  using Use = std::map<std::string, std::int64_t>;  // of devices, and of the cores of nodes
+  using Use = std::map<std::string, std::int64_t>;  // usage by device, and used cores by node
 
   bool oneIn(std::uint64_t n) { return rng_.below(n) == 0; }
   Fate fate() { return oneIn(5) ? static_cast<Fate>(1 + rng_.below(3)) : Fate::kServed; }
   void restart(const std::string& name, std::size_t claims_behind) {
     HarnessOptions options;
     options.profile.scheduler_name = name;
-    options.gangs.hold_timeout = 3s;  // no controller replaces a member here
+    // Holds are short, because no controller replaces a deleted member in this test.
+    options.gangs.hold_timeout = 3s;
     if (prints) fmt::print("{} starts\n", name);
     start(options, claims_behind, rng_.below(5)).pods_stall = oneIn(2);
   }
@@ -205,7 +208,7 @@ std::uint64_t storySetting(const char* name, std::uint64_t otherwise) {
   return text == nullptr ? otherwise : std::stoull(text);
 }
 
-TEST(DeviceStories, KeepTheRules) {
+TEST(DeviceStories, InvariantsHoldInRandomScenarios) {
   const std::uint64_t first = storySetting("STOWAGE_FIRST_STORY", 1);
   const std::uint64_t stories = storySetting("STOWAGE_STORIES", 200);
   StoryCounts counts;
@@ -220,13 +223,13 @@ TEST(DeviceStories, KeepTheRules) {
   }
 }
 
-TEST(DeviceStories, TwoGangsDoNotYieldToEachOtherForEver) {
+TEST(DeviceStories, TwoGangsWithConflictingDevicesDoNotLivelock) {
   StoryCounts counts;
   for (const std::uint64_t seed : {438, 3255, 9441})
     EXPECT_NO_THROW(DeviceStory(seed, counts).play()) << "story " << seed;
 }
 
-TEST(DeviceStories, ASchedulerIsKilledAtEachWrite) {
+TEST(DeviceStories, InvariantsHoldIfASchedulerCrashesAtAnyWrite) {
   StoryCounts counts;
   for (std::uint64_t seed = 1; seed <= storySetting("STOWAGE_STORIES", 200) / 100; ++seed) {
     bool killed = true;

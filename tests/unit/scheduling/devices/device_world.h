@@ -1,5 +1,6 @@
-// World: schedulers around a model of the API server and of the claim controller. Requests, answers
-// and the watches of pods and claims move only when the test says so. Not thread safe.
+// World runs schedulers against a model of the API server and the ResourceClaim controller. The
+// test decides when each request, response, pod event and claim event is delivered. Not thread
+// safe.
 #pragma once
 
 #include <fmt/format.h>
@@ -21,7 +22,7 @@ inline void require(bool holds, const std::string& otherwise) {
   if (!holds) throw std::runtime_error(otherwise);
 }
 
-// The objects of one resource, by name, and all their changes.
+// Stores the objects of one resource by name, and logs every change for the watches.
 template <typename T>
 struct Store {
   [[nodiscard]] std::shared_ptr<const T> find(const Symbol& name) const {
@@ -73,7 +74,8 @@ inline PodBuilder inGang(PodBuilder pod, const std::string& gang, int size) {
 
 class World {
  public:
-  // Replaces the scheduler of that name. The new one has yet to see the last changes.
+  // Starts a scheduler, replacing any that has the same name. The new scheduler has not yet seen
+  // the last `claims_behind` claim changes and `pods_behind` pod changes.
   Instance& start(const HarnessOptions& options, std::size_t claims_behind = 0,
                   std::size_t pods_behind = 0) {
     auto& made = instances[options.profile.scheduler_name] = std::make_unique<Instance>(options);
@@ -83,7 +85,7 @@ class World {
     while (made->pods_seen + pods_behind < pods.log.size()) showPod(*made);
     return *made;
   }
-  // All schedulers see nodes, slices, classes and rules at once.
+  // Delivers a node, ResourceSlice, DeviceClass or DeviceTaintRule to all schedulers immediately.
   template <typename T>
   void publish(const T& object) {
     published_.emplace_back(seenObject(std::make_shared<const T>(object)));
@@ -103,7 +105,7 @@ class World {
     claims.edit(name, [](auto& claim) { claim.meta.deletion_time = base::WallTime(1h); });
   }
 
-  // Each of these takes one step. False: there was none to take.
+  // Each of the following functions performs one step, and returns false if it had nothing to do.
   bool showPod(Instance& to) const {
     if (to.pods_stall || to.pods_seen == pods.log.size()) return false;
     to.scheduler->handle(pods.log[to.pods_seen++]);
@@ -146,7 +148,7 @@ class World {
     from.answers.emplace_back(scheduling::BindAnswer{request, outcome, "no"});
     return true;
   }
-  // Source: pkg/controller/resourceclaim, and the garbage collector.
+  // Models Kubernetes' pkg/controller/resourceclaim and the garbage collector.
   bool runController() {
     const auto is_gone = [&](const auto& pod) { return pods.find(pod.name) == nullptr; };
     for (const auto& [name, stored] : claims.all) {
@@ -170,7 +172,7 @@ class World {
     return false;
   }
 
-  // All that a scheduler can do without another request being served.
+  // Runs one scheduler until it needs the API server to serve a write or a bind.
   bool think(Instance& each) const {
     bool any = false;
     while (showClaim(each) || showPod(each) || answer(each) || each.settle() > 0) any = true;
@@ -199,7 +201,7 @@ class World {
   Store<kubeapi::Pod> pods;
   Store<ResourceClaim> claims;
   std::map<std::string, std::unique_ptr<Instance>> instances;
-  std::vector<std::string> writes;  // of schedulers, that changed something
+  std::vector<std::string> writes;  // the schedulers' writes that changed an object
   std::vector<kubeapi::ExtendedResourceMapping> last_mappings;
   bool serves_binds = true;
   bool prints = false;
@@ -222,7 +224,7 @@ class World {
     claims.put(claim);
   }
 
-  // False: 404 or 409.
+  // Returns false if the API server would respond with 404 or 409.
   bool apply(const scheduling::ObjectWrite& write) {
     const auto& change = std::get<scheduling::ClaimWrite>(write.change);
     const kubeapi::ResourceClaimPtr stored = claims.find(write.name);
@@ -268,7 +270,8 @@ class World {
     } else if (claim.reserved_for != status.reserved_for) {
       note("reservedFor", claim.meta.name);
     } else {
-      return;  // no new version, and no event
+      // A write that changes nothing creates no new version and no watch event.
+      return;
     }
     claim.reserved_for = status.reserved_for;
     require(claim.reserved_for.size() <= (claim.allocation == nullptr ? 0U : 256U),

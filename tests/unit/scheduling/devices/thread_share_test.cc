@@ -1,5 +1,6 @@
-// Costly claims and gangs keep no other pod waiting, and still start. The work of an attempt is
-// read from the metric of the time that its namespace has to wait: 50 ns for each step.
+// Tests that expensive claims and gangs are eventually scheduled without delaying other pods. The
+// work of an attempt is read from the metric for the namespace's throttled time, which grows by 50
+// ns per step.
 #include "unit/scheduling/devices/device_fixture.h"
 
 namespace stowage::testing::devices {
@@ -9,12 +10,12 @@ using ::testing::StartsWith;
 
 class ThreadShare : public Claims {
  protected:
-  static constexpr double kLongestAttempt = 0.35;  // 7 million steps
+  static constexpr double kLongestAttempt = 0.35;  // in seconds, which equals 7 million steps
 
   void addNodes(int count, int devices) {
     for (int i = 0; i < count; ++i) addNode(fmt::format("n{}", i), devices);
   }
-  // In racks of `size`.
+  // Adds `racks` racks with `size` nodes each.
   void addRacks(int racks, int size, const std::string& prefix = "r") {
     for (int i = 0; i < racks * size; ++i) {
       const std::string name = fmt::format("{}-{}", prefix, i);
@@ -24,7 +25,7 @@ class ThreadShare : public Claims {
                   .edit());
     }
   }
-  // No two members share a node.
+  // Adds a gang whose members need separate nodes in one rack.
   void addGang(int size) {
     for (int i = 0; i < size; ++i) {
       add(inGang(makePod(fmt::format("g-{}", i)), "g", size)
@@ -41,7 +42,7 @@ class ThreadShare : public Claims {
     return h().metrics.value("stowage_scheduler_namespace_throttled_seconds_total",
                              "pod_namespace=default");
   }
-  // A plain pod starts at once whenever it comes.
+  // Advances the clock, and checks every 400 ms that a new pod without claims is bound immediately.
   void runBesidePlainPods(base::Duration time) {
     for (double before = 0; time > 0s; time -= 400ms, before = waited()) {
       const std::string name = fmt::format("plain-{}", pods.log.size());
@@ -55,7 +56,7 @@ class ThreadShare : public Claims {
   }
 };
 
-TEST_F(ThreadShare, PodsThatShareACostlyClaimPayForItOnce) {
+TEST_F(ThreadShare, AnExpensiveSharedClaimIsEvaluatedOnlyOnce) {
   addNodes(20, 8);
   claims.put(newClaim("c", gpus(1, loopOver(40))));
   for (int i = 1; i <= 100; ++i)
@@ -65,7 +66,7 @@ TEST_F(ThreadShare, PodsThatShareACostlyClaimPayForItOnce) {
   EXPECT_THAT(told("p100"), HasSubstr("timed out trying to allocate devices"));
 }
 
-TEST_F(ThreadShare, AGangOfCostlyClaimsWaitsAndAnotherNamespaceDoesNot) {
+TEST_F(ThreadShare, AGangWithExpensiveClaimsThrottlesOnlyItsOwnNamespace) {
   addNodes(12, 8);
   for (int i = 0; i < 50; ++i)
     add(inGang(makePod(fmt::format("p{}", i)), "g", 2), gpus(1, loopOver(40 + i)));
@@ -78,8 +79,8 @@ TEST_F(ThreadShare, AGangOfCostlyClaimsWaitsAndAnotherNamespaceDoesNot) {
   EXPECT_NE(nodeOf("other"), "");
 }
 
-// It needs 13 GPUs, and the allocator cannot see that 12 are too few.
-TEST_F(ThreadShare, ANodeBehindHardOnesGetsItsTurn) {
+// The claim needs 13 GPUs. On nodes with 12, the allocator runs out of steps before it can tell.
+TEST_F(ThreadShare, ASuitableNodeIsFoundAfterManyNodesRunOutOfSteps) {
   for (int i = 0; i <= 24; ++i) {
     addNode(fmt::format("n{}", i), 0);
     publish(exampleGpus(fmt::format("n{}", i), i < 24 ? 12 : 2000, true));
@@ -91,7 +92,7 @@ TEST_F(ThreadShare, ANodeBehindHardOnesGetsItsTurn) {
   EXPECT_EQ(nodeOf("p"), "n24");
 }
 
-TEST_F(ThreadShare, AClaimThatNeedsSeveralAttemptsStartsAndEvictsNoPod) {
+TEST_F(ThreadShare, AClaimThatNeedsSeveralAttemptsIsAllocatedWithoutPreemption) {
   addNodes(60, 4);
   addNode("z", 5);
   addNode("full", 5);
@@ -103,7 +104,7 @@ TEST_F(ThreadShare, AClaimThatNeedsSeveralAttemptsStartsAndEvictsNoPod) {
   EXPECT_THAT(h().evictor.nominations, IsEmpty());
 }
 
-TEST_F(ThreadShare, AGangTriesItsRacksOverSeveralAttemptsAndFindsTheLastOne) {
+TEST_F(ThreadShare, AGangSearchesRacksOverSeveralAttemptsUntilOneFits) {
   addRacks(90, 4);
   addRacks(1, 8, "z");
   addGang(8);
@@ -112,7 +113,7 @@ TEST_F(ThreadShare, AGangTriesItsRacksOverSeveralAttemptsAndFindsTheLastOne) {
   for (int i = 0; i < 8; ++i) EXPECT_THAT(nodeOf(fmt::format("g-{}", i)), StartsWith("z-"));
 }
 
-TEST_F(ThreadShare, AGangNoticesRoomInARackThatItHasTriedAlready) {
+TEST_F(ThreadShare, AGangNoticesNewCapacityInARackThatItAlreadyTried) {
   addRacks(90, 4);
   addGang(5);
   settle();
@@ -123,7 +124,7 @@ TEST_F(ThreadShare, AGangNoticesRoomInARackThatItHasTriedAlready) {
   EXPECT_NE(nodeOf("g-0"), "");
 }
 
-TEST_F(ThreadShare, AGangWhoseOneTrialNeedsSeveralAttemptsStarts) {
+TEST_F(ThreadShare, AGangStartsEvenIfOnePlacementTakesSeveralAttempts) {
   addNodes(20, 4);
   for (int i = 0; i < 20; ++i)
     add(inGang(makePod(fmt::format("p{}", i)), "g", 20),

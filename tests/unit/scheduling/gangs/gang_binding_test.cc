@@ -1,4 +1,5 @@
-// Pod groups from their decision to their binds: volumes, the barrier, refused binds and status.
+// Tests gangs between the scheduling decision and the binds: volumes, the barrier that holds binds
+// back, refused binds, and the PodGroup's status.
 #include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
@@ -11,7 +12,7 @@ class GangBinding : public Gangs {
     h.see(makeClass("local").waits().noProvisioner());
     h.see(makeClass("made").waits());
   }
-  // Gives each member a claim of its own name.
+  // Gives each member a claim that has the member's name.
   Edit withClaims(const std::string& storage_class) {
     return [this, storage_class](PodBuilder& pod) {
       const std::string name = pod.edit().meta.name.str();
@@ -40,7 +41,7 @@ class GangBinding : public Gangs {
     EXPECT_EQ(sent(), "");
     EXPECT_EQ(h.scheduler->assumedPods(), 0U);
   }
-  // The watch shows the nominations that were written since the last call.
+  // Delivers the nominations that were written since the last call as watch events.
   void echoNominations() {
     for (const auto& patch : std::exchange(h.status.patches, {})) {
       if (!patch.nominated_node) continue;
@@ -95,7 +96,7 @@ TEST_F(GangBinding, MembersOnOneNodeShareANewVolume) {
   EXPECT_EQ(h.binder.requests.size(), 2U);
 }
 
-TEST_F(GangBinding, NoBindIsSentBeforeTheVolumesOfTheMinimumAreReady) {
+TEST_F(GangBinding, NoBindIsSentUntilTheMinimumOfMembersHaveTheirVolumes) {
   startWithOneOfTwoVolumes();
   EXPECT_EQ(sent(), "");
   provision(1);
@@ -112,7 +113,7 @@ TEST_F(GangBinding, AFailedVolumeReleasesAllNodes) {
   EXPECT_EQ(sent(), "next-0 next-1");
 }
 
-TEST_F(GangBinding, AFailureBeyondTheMinimumStopsNoOtherMember) {
+TEST_F(GangBinding, AFailedVolumeStopsNoOtherMemberIfTheMinimumIsStillMet) {
   addRack("b", 1);
   addGang("g", 3, 2, withClaims("made"));
   answerWrite(0, "no disk");
@@ -121,7 +122,7 @@ TEST_F(GangBinding, AFailureBeyondTheMinimumStopsNoOtherMember) {
   EXPECT_EQ(sent(), "g-1 g-2");
 }
 
-TEST_F(GangBinding, AVolumeThatNeverComesReleasesAllNodes) {
+TEST_F(GangBinding, AVolumeThatTimesOutReleasesAllNodes) {
   startWithOneOfTwoVolumes();
   answerWrite(1);
   h.advance(601s);
@@ -153,7 +154,7 @@ TEST_F(GangBinding, ARaisedMinimumReleasesAllNodes) {
   expectNothingHeld();
 }
 
-TEST_F(GangBinding, AFullBinderDelaysMembersAndKeepsTheirNodes) {
+TEST_F(GangBinding, AFullBindQueueDelaysMembersAndKeepsTheirNodes) {
   h.binder.full = true;
   addGang("g", 2, 2);
   h.add(wanting("other", "4", 0));
@@ -165,7 +166,7 @@ TEST_F(GangBinding, AFullBinderDelaysMembersAndKeepsTheirNodes) {
   EXPECT_EQ(h.boundTo("other"), "");
 }
 
-TEST_F(GangBinding, AMemberKeepsItsRoomForFiveRefusedBinds) {
+TEST_F(GangBinding, AMemberKeepsItsCapacityForFiveRefusedBinds) {
   addGang("g", 2, 2);
   h.add(wanting("other", "4", 0));
   bindOneAndRefuseTheOther(BindOutcome::kFailed);
@@ -181,7 +182,7 @@ TEST_F(GangBinding, AMemberKeepsItsRoomForFiveRefusedBinds) {
             "Those with a node request 4 cpu");
 }
 
-TEST_F(GangBinding, AMemberThatWaitedForItsVolumeKeepsItsRoomToo) {
+TEST_F(GangBinding, AMemberThatWaitedForItsVolumeKeepsItsCapacityAfterARefusedBind) {
   startWithOneOfTwoVolumes();
   provision(1);
   echoNominations();
@@ -208,7 +209,7 @@ TEST_F(GangBinding, APartlyBoundGangGoesBeforeOlderPods) {
   EXPECT_EQ(sent(), "g-1");
 }
 
-TEST_F(GangBinding, APartlyBoundGangGetsRoomThatIsFreedDuringItsBackoff) {
+TEST_F(GangBinding, APartlyBoundGangGetsCapacityThatIsFreedDuringItsBackoff) {
   h.add(running("busy", "a1", "4"));
   h.add(wanting("older", "4", 0));
   h.add(member("g", 0, 2).node("a0"));
@@ -261,7 +262,7 @@ TEST_F(GangBinding, AFailedWriteOfTheStatusIsRepeatedAfterAPause) {
   EXPECT_EQ(h.volumes.writes.size(), 2U);
 }
 
-TEST_F(GangBinding, OnlyAProfileCalledVolcanoWritesThePhase) {
+TEST_F(GangBinding, OnlyAProfileNamedVolcanoWritesThePodGroupsPhase) {
   auto group = object<kubeapi::VolcanoPodGroup>(2);
   show(group);
   EXPECT_TRUE(h.volumes.writes.empty());

@@ -1,4 +1,4 @@
-// The scheduler places a pod group, preempts pods for it, or reports why it is unschedulable.
+// Tests how the scheduler places a gang, preempts pods for it, or reports why it is unschedulable.
 #include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
@@ -8,7 +8,7 @@ void inOneRack(PodBuilder& pod) { pod.annotation("stowage.dev/topology-key", "ra
 void important(PodBuilder& pod) { pod.priority(100); }
 void ofVolcano(PodBuilder& pod) { pod.annotation("scheduling.volcano.sh/group-name", "g"); }
 
-TEST_F(Gangs, AnIncompleteGangSaysSoAfterTwoSeconds) {
+TEST_F(Gangs, AnIncompleteGangIsReportedAfterTwoSeconds) {
   addRack("a", 3);
   addGang("g", 2, 3);
   EXPECT_EQ(told("g-0"), "");
@@ -20,7 +20,7 @@ TEST_F(Gangs, AnIncompleteGangSaysSoAfterTwoSeconds) {
   EXPECT_EQ(sent(), "g-0 g-1 g-2");
 }
 
-TEST_F(Gangs, TheBackoffHoldsAndDoesNotGrowWithTheMembers) {
+TEST_F(Gangs, TheBackoffIsRespectedAndDoesNotGrowWithTheGangSize) {
   addGang("g", 25, 25);
   const auto attempts = [this] {
     return h.metrics.value("stowage_scheduler_pod_group_attempts_total", "result=unschedulable");
@@ -36,7 +36,7 @@ TEST_F(Gangs, TheBackoffHoldsAndDoesNotGrowWithTheMembers) {
   EXPECT_EQ(attempts(), 8) << "nothing has changed";
 }
 
-TEST_F(Gangs, ALargeMemberMayNeedToBeBesideASmallOne) {
+TEST_F(Gangs, ASmallMemberIsPlacedFirstIfALargeOneHasAffinityToIt) {
   addRack("a", 2);
   h.add(member("g", 0, 2).affinity("role=head", "rack"));
   h.add(member("g", 1, 2).cpu("1").label("role", "head"));
@@ -44,7 +44,7 @@ TEST_F(Gangs, ALargeMemberMayNeedToBeBesideASmallOne) {
   EXPECT_EQ(sent(), "g-1 g-0");
 }
 
-TEST_F(Gangs, ADriverWaitsUntilMinResourcesIsFree) {
+TEST_F(Gangs, TheFirstPodWaitsUntilMinResourcesIsFree) {
   addRack("a", 1);
   auto group = object<kubeapi::VolcanoPodGroup>(1);
   group.min_resources =
@@ -88,7 +88,7 @@ TEST_F(Gangs, MinResourcesCountsTaintedPoolsButNoBrokenNodesAndNoControlPlane) {
   EXPECT_EQ(sent(), "g-0");
 }
 
-TEST_F(Gangs, AGangWhoseControllerWaitsForItsFirstPodSaysWhatToChange) {
+TEST_F(Gangs, TheMessageNamesTheSettingIfTheControllerCreatesPodsOneByOne) {
   addGang("set", 1, 2, [](PodBuilder& pod) { pod.edit().meta.owners[0].kind = "StatefulSet"; });
   addGang("web", 1, 2, [](PodBuilder& pod) { pod.edit().meta.owners[0].kind = "ReplicaSet"; });
   wait();
@@ -96,7 +96,7 @@ TEST_F(Gangs, AGangWhoseControllerWaitsForItsFirstPodSaysWhatToChange) {
   EXPECT_THAT(told("web-0"), HasSubstr("maxSurge: 100%"));
 }
 
-TEST_F(Gangs, WrongAnnotationsAreRefusedUntilTheyAreCorrected) {
+TEST_F(Gangs, InvalidAnnotationsAreRefusedUntilTheyAreCorrected) {
   addRack("a", 2);
   addGang("zero", 1, 0);
   EXPECT_THAT(told("zero-0"), HasSubstr("SchedulerError: stowage.dev/min-count is \"0\""));
@@ -110,7 +110,7 @@ TEST_F(Gangs, WrongAnnotationsAreRefusedUntilTheyAreCorrected) {
   EXPECT_EQ(sent(), "g-0 g-1");
 }
 
-TEST_F(Gangs, TheMarkOfAnotherSchedulerIsRefusedUnlessOursIsThereToo) {
+TEST_F(Gangs, AnUnsupportedGangAnnotationIsRefusedUnlessOursIsAlsoSet) {
   addRack("a", 1);
   h.add(makePod("p").annotation("pod-group-name", "g"));
   addGang("g", 1, 1, [](PodBuilder& pod) { pod.annotation("pod-group-name", "g"); });
@@ -119,7 +119,7 @@ TEST_F(Gangs, TheMarkOfAnotherSchedulerIsRefusedUnlessOursIsThereToo) {
   EXPECT_EQ(sent(), "g-0");
 }
 
-TEST_F(Gangs, FieldsOfVolcanoAreRefusedByName) {
+TEST_F(Gangs, UnsupportedVolcanoFieldsAreRefusedAndNamed) {
   addRack("a", 3);
   addGang("g", 3, 2, ofVolcano);
   auto group = object<kubeapi::VolcanoPodGroup>(2);
@@ -136,7 +136,7 @@ TEST_F(Gangs, FieldsOfVolcanoAreRefusedByName) {
   EXPECT_EQ(sent(), "");
 }
 
-TEST_F(Gangs, TheSmallestRackThatTakesAllMembersWins) {
+TEST_F(Gangs, SelectsTheSmallestRackThatFitsAllMembers) {
   addRack("a", 4);
   addRack("b", 3);
   addRack("c", 2);
@@ -144,7 +144,7 @@ TEST_F(Gangs, TheSmallestRackThatTakesAllMembersWins) {
   for (const char* pod : {"g-0", "g-1", "g-2"}) EXPECT_THAT(h.boundTo(pod), HasSubstr("b"));
 }
 
-TEST_F(Gangs, TheRackThatTakesMostMembersWinsAndBindsLaterOnes) {
+TEST_F(Gangs, SelectsTheRackThatFitsMostMembersAndAddsTheRestThereLater) {
   addRack("a", 2);
   addRack("b", 3);
   addGang("g", 4, 2, inOneRack);
@@ -166,7 +166,8 @@ TEST_F(Gangs, AGangWaitsForNodesWithItsTopologyKey) {
   EXPECT_EQ(sent(), "g-0");
 }
 
-// Pod on-a0 fills node a0, and so on. One budget selects them all.
+// In a full rack, pod on-a0 fills node a0, and so on. One PodDisruptionBudget selects all these
+// pods.
 class GangPreemption : public Gangs {
  protected:
   void addFullRack(const std::string& rack, int nodes, int priority = 0) {
@@ -194,7 +195,7 @@ class GangPreemption : public Gangs {
   kubeapi::PodDisruptionBudgetPtr budget_;
 };
 
-TEST_F(GangPreemption, AllMembersAreNominatedFirstAndKeepTheFreedRoom) {
+TEST_F(GangPreemption, AllMembersAreNominatedBeforeEvictionsAndKeepTheFreedCapacity) {
   addFullRack("a", 2);
   addGang("g", 2, 2, important);
   nominationDone();
@@ -284,7 +285,7 @@ TEST_F(GangPreemption, ABudgetWithAnEmptySelectorProtectsItsWholeNamespace) {
   EXPECT_EQ(evictions(), 1U);
 }
 
-TEST_F(GangPreemption, TheRackWithTheLeastImportantVictimsWins) {
+TEST_F(GangPreemption, SelectsTheRackWhoseVictimsHaveTheLowestPriority) {
   addFullRack("a", 2, 50);
   addFullRack("b", 2);
   addGang("g", 2, 2, [](PodBuilder& pod) { inOneRack(pod.priority(100)); });
@@ -294,7 +295,7 @@ TEST_F(GangPreemption, TheRackWithTheLeastImportantVictimsWins) {
     EXPECT_THAT(each.victim.name.str(), HasSubstr("on-b"));
 }
 
-TEST_F(GangPreemption, AGangOfModeAllLeavesWholeAndCountsWholeInItsBudget) {
+TEST_F(GangPreemption, AGangWithDisruptionModeAllIsEvictedWholeIfItsBudgetAllows) {
   addRack("a", 3);
   addGang("old", 3, 3, [](PodBuilder& pod) {
     pod.label("app", "web").annotation("stowage.dev/disruption-mode", "all");

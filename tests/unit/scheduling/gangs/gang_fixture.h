@@ -1,5 +1,6 @@
-// Gangs: a whole scheduler, and short words for the tests of pod groups. Nodes have four cores, and
-// a member such as g-0 takes a whole node unless the test changes it. Not thread safe.
+// A fixture that runs a whole scheduler, with helpers for tests of gangs. Nodes have four cores,
+// and each member, such as g-0, requests a whole node unless the test changes that. Not thread
+// safe.
 #pragma once
 
 #include <fmt/format.h>
@@ -18,7 +19,7 @@ class Gangs : public PreemptionTest {
  protected:
   using Edit = std::function<void(PodBuilder&)>;
 
-  // a0, a1, ... in rack a.
+  // Adds nodes that are named after their rack, such as a0 and a1 in rack a.
   void addRack(const std::string& rack, int nodes) {
     for (int i = 0; i < nodes; ++i) h.add(node(rack + std::to_string(i)).label("rack", rack));
   }
@@ -36,7 +37,7 @@ class Gangs : public PreemptionTest {
     }
     h.settle();
   }
-  // The PodGroup g.
+  // Returns a PodGroup named g.
   template <typename T = kubeapi::PodGroup>
   static T object(int minimum) {
     T made;
@@ -58,7 +59,7 @@ class Gangs : public PreemptionTest {
     changed.gangs = gangs;
     h.scheduler->reconfigure(changed);
   }
-  // Lets the watch show all binds.
+  // Schedules pods and confirms their binds through the watch, until no new bind is sent.
   void run() {
     for (std::size_t binds = SIZE_MAX;
          std::exchange(binds, h.binder.requests.size()) != h.binder.requests.size();) {
@@ -73,7 +74,7 @@ class Gangs : public PreemptionTest {
     }
   }
   void end(std::string_view pod) { h.remove(h.seen(pod)); }
-  // g-0 on a0, g-1 on a1, and so on.
+  // Adds members that are already running: g-0 on a0, g-1 on a1, and so on.
   void addRunning(const std::string& gang, const std::string& rack, int pods, int minimum,
                   const Edit& edit = {}) {
     for (int i = 0; i < pods; ++i) {
@@ -90,7 +91,7 @@ class Gangs : public PreemptionTest {
     return names;
   }
 
-  // Longer than any backoff.
+  // Waits until every backoff has expired.
   void wait() {
     h.settle();
     h.advance(10s);
@@ -103,7 +104,7 @@ class Gangs : public PreemptionTest {
       names += (names.empty() ? "" : " ") + request.pod.name.str();
     return names;
   }
-  // The pod's last condition, as "reason: message".
+  // Returns the last condition that the scheduler wrote for the pod, as "reason: message".
   [[nodiscard]] std::string told(std::string_view pod) const {
     std::string text;
     for (const auto& patch : h.status.patches) {

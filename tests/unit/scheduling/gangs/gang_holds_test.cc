@@ -1,5 +1,5 @@
-// Room that is held for a gang: for minResources, for a lost member, and for the first in the
-// queue.
+// Tests holds, which reserve capacity for a gang's minResources, for the replacement of a lost
+// member, or for the first gang in the queue.
 #include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
@@ -10,7 +10,8 @@ constexpr const char* kGpu = "nvidia.com/gpu";
 
 class HeldForMinResources : public Gangs {
  protected:
-  // A driver and two executors have two cores each.
+  // Adds the PodGroup of a Spark-like application. By default its minResources cover a driver and
+  // two executors with two cores each.
   void addApplication(const std::string& name, const char* cpu = "6") {
     auto group = object<kubeapi::VolcanoPodGroup>(1);
     group.meta = makePod(name).resourceVersion("1").build()->meta;
@@ -29,7 +30,7 @@ class HeldForMinResources : public Gangs {
     quota->used = resources({{key, used}});
     h.scheduler->handle(scheduling::GangInput(scheduling::QuotaChange{nullptr, quota}));
   }
-  // "a=Inqueue b=Pending"
+  // Returns the phases that the scheduler wrote, for example "a=Inqueue b=Pending".
   [[nodiscard]] std::string phases() const {
     std::string text;
     for (const auto& write : h.volumes.writes)
@@ -39,7 +40,7 @@ class HeldForMinResources : public Gangs {
   }
 };
 
-TEST_F(HeldForMinResources, DriversLeaveRoomForTheExecutorsOfEarlierOnes) {
+TEST_F(HeldForMinResources, DriversLeaveCapacityForTheExecutorsOfEarlierDrivers) {
   addRack("n", 4);
   for (const char* name : {"a", "b", "c", "d", "e", "f"}) {
     addApplication(name);
@@ -59,7 +60,7 @@ TEST_F(HeldForMinResources, DriversLeaveRoomForTheExecutorsOfEarlierOnes) {
   EXPECT_EQ(sent(), "a-driver b-driver x y b-1 a-1 b-2 a-2");
 }
 
-TEST_F(HeldForMinResources, AHigherPriorityPassesAndTheHoldEnds) {
+TEST_F(HeldForMinResources, AHigherPriorityBypassesTheHoldAndOtherPodsWaitForItsTimeout) {
   addRack("n", 2);
   addApplication("a", "8");
   h.add(podOf("a", "driver"));
@@ -73,7 +74,7 @@ TEST_F(HeldForMinResources, AHigherPriorityPassesAndTheHoldEnds) {
   EXPECT_THAT(sent(), HasSubstr("plain"));
 }
 
-TEST_F(HeldForMinResources, AGangThatHasHadItsPodsIsOwedNothing) {
+TEST_F(HeldForMinResources, NoCapacityIsHeldOnceTheGangHasReachedMinResources) {
   addRack("n", 1);
   addApplication("a", "4");
   h.add(podOf("a", "driver"));
@@ -85,7 +86,7 @@ TEST_F(HeldForMinResources, AGangThatHasHadItsPodsIsOwedNothing) {
   EXPECT_EQ(sent(), "a-1 a-driver plain");
 }
 
-TEST_F(HeldForMinResources, ANewLeaderHoldsForWhatIsLeftOfTheTime) {
+TEST_F(HeldForMinResources, ANewLeaderHoldsOnlyForTheRestOfTheTimeout) {
   addRack("n", 1);
   addApplication("a", "4");
   h.add(podOf("a", "driver").node("n0").started(h.clock.wallNow() - 8min));
@@ -96,7 +97,7 @@ TEST_F(HeldForMinResources, ANewLeaderHoldsForWhatIsLeftOfTheTime) {
   EXPECT_EQ(sent(), "plain");
 }
 
-TEST_F(HeldForMinResources, ZeroTurnsHoldsOff) {
+TEST_F(HeldForMinResources, AHoldTimeoutOfZeroDisablesHolds) {
   configure({.hold_timeout = 0s});
   addRack("n", 1);
   addApplication("a", "4");
@@ -106,7 +107,7 @@ TEST_F(HeldForMinResources, ZeroTurnsHoldsOff) {
   EXPECT_EQ(sent(), "a-driver plain");
 }
 
-TEST_F(HeldForMinResources, AQuotaMustAdmitTheExecutorsOfAllDrivers) {
+TEST_F(HeldForMinResources, ADriverWaitsUntilTheQuotaCoversTheExecutorsOfAllDrivers) {
   addRack("n", 8);
   setQuota("10", "4");
   for (const char* name : {"a", "b"}) {
@@ -123,7 +124,7 @@ TEST_F(HeldForMinResources, AQuotaMustAdmitTheExecutorsOfAllDrivers) {
   EXPECT_EQ(sent(), "a-driver b-driver");
 }
 
-TEST_F(HeldForMinResources, AQuotaOnLimitsCountsLimitsOfBuiltInResources) {
+TEST_F(HeldForMinResources, AQuotaOnLimitsAppliesOnlyToBuiltInResources) {
   h.add(node("n").allocatable(kGpu, "4"));
   auto group = object<kubeapi::VolcanoPodGroup>(1);
   group.min_resources = resources({{"cpu", "4"}, {"limits.cpu", "12"}, {kGpu, "4"}});
@@ -148,7 +149,7 @@ TEST_F(HeldForMinResources, NoNodeIsHeldThatThePendingPodsCannotUse) {
   EXPECT_EQ(sent(), "a-driver plain");
 }
 
-TEST_F(HeldForMinResources, AQuotaForOneGangAdmitsOneAtATime) {
+TEST_F(HeldForMinResources, GangsAreAdmittedOneAtATimeIfTheQuotaFitsOnlyOne) {
   configure({}, "volcano");
   setQuota("8", "0");
   addApplication("a");
@@ -182,7 +183,7 @@ TEST_F(HeldForMinResources, AnExecutorThatNoNodeCouldTakeEndsTheHold) {
   EXPECT_EQ(sent(), "a-driver plain");
 }
 
-TEST_F(HeldForMinResources, AnIncompleteGangNamesTheQuota) {
+TEST_F(HeldForMinResources, AnIncompleteGangsMessageNamesTheExhaustedQuota) {
   addGang("g", 3, 5);
   setQuota("24", "24");
   wait();
@@ -200,7 +201,7 @@ class HeldForLostMember : public Gangs {
   }
 };
 
-TEST_F(HeldForLostMember, ItsNodeWaitsForTheReplacement) {
+TEST_F(HeldForLostMember, TheFreedNodeIsHeldForTheReplacement) {
   end("g-1");
   pass(1min);
   EXPECT_THAT(told("other"),
@@ -210,7 +211,7 @@ TEST_F(HeldForLostMember, ItsNodeWaitsForTheReplacement) {
   EXPECT_EQ(sent(), "g-4");
 }
 
-TEST_F(HeldForLostMember, ButNotForEver) {
+TEST_F(HeldForLostMember, TheHoldEndsAfterItsTimeout) {
   end("g-1");
   pass(11min);
   EXPECT_EQ(sent(), "other");
@@ -257,7 +258,7 @@ TEST_F(HeldForLostMember, ADeletedJobHoldsNothing) {
   EXPECT_EQ(sent(), "other");
 }
 
-TEST_F(HeldForLostMember, IfItsNodeIsLostAnotherOneIsKeptAsItsPodsEnd) {
+TEST_F(HeldForLostMember, AnotherNodeIsHeldIfTheMembersNodeIsUnavailable) {
   addRack("b", 1);
   for (const char* name : {"s0", "s1", "s2", "s3"})
     h.add(running(name, "b0", "1").started(h.clock.wallNow()));
@@ -273,7 +274,7 @@ TEST_F(HeldForLostMember, IfItsNodeIsLostAnotherOneIsKeptAsItsPodsEnd) {
   EXPECT_EQ(sent(), "g-4");
 }
 
-TEST_F(Gangs, ANewLeaderHoldsRoomForAMemberThatItHasNeverSeen) {
+TEST_F(Gangs, ANewLeaderHoldsCapacityForAMemberThatItHasNeverSeen) {
   addRack("a", 4);
   addRunning("g", "a", 3, 4);
   h.add(wanting("other", "1", 0));
@@ -291,7 +292,8 @@ TEST_F(Gangs, OnePodWithAHugeMinimumHoldsNothing) {
   EXPECT_EQ(sent(), "x y z");
 }
 
-// Two nodes run eight pods of one GPU, and the gang needs all GPUs.
+// Two nodes with four GPUs each run eight pods that use one GPU each. The gang needs all eight
+// GPUs.
 class HeldForFirst : public Gangs {
  protected:
   HeldForFirst() {
@@ -315,14 +317,14 @@ class HeldForFirst : public Gangs {
   int small_ = 0;
 };
 
-TEST_F(HeldForFirst, ByDefaultSmallPodsKeepOvertaking) {
+TEST_F(HeldForFirst, ByDefaultSmallPodsKeepOvertakingTheGang) {
   addLarge("g", 2);
   pass(1min);
   replaceSmallPods();
   EXPECT_EQ(h.boundTo("g-0"), "");
 }
 
-TEST_F(HeldForFirst, AGangThatIsOvertakenForLongNamesTheSetting) {
+TEST_F(HeldForFirst, AnEventSuggestsHoldForFirstAfterIfAGangStarves) {
   addLarge("too-large", 3);
   addLarge("g", 2);
   pass(8min);
@@ -332,7 +334,7 @@ TEST_F(HeldForFirst, AGangThatIsOvertakenForLongNamesTheSetting) {
   EXPECT_THAT(h.notes("PodGroupMayStarve"), ElementsAre(HasSubstr("set gangs.holdForFirstAfter")));
 }
 
-TEST_F(HeldForFirst, WithTheSettingNoEventNamesIt) {
+TEST_F(HeldForFirst, NoStarvationEventIsWrittenIfHoldForFirstAfterIsSet) {
   configure({.hold_for_first_after = 1h});
   addLarge("g", 2);
   pass(11min);
@@ -341,7 +343,7 @@ TEST_F(HeldForFirst, WithTheSettingNoEventNamesIt) {
   EXPECT_THAT(h.notes("PodGroupMayStarve"), ElementsAre());
 }
 
-TEST_F(HeldForFirst, TheGangGetsItsTurnAndPodsWithoutGpusPass) {
+TEST_F(HeldForFirst, TheGangStartsAndPodsWithoutGpusAreNotBlocked) {
   configure({.hold_for_first_after = 30s});
   addLarge("too-large", 3);
   addLarge("g", 2);
@@ -354,7 +356,7 @@ TEST_F(HeldForFirst, TheGangGetsItsTurnAndPodsWithoutGpusPass) {
   EXPECT_EQ(h.boundTo("s8"), "");
 }
 
-TEST_F(HeldForFirst, TheWaitUnderAnEarlierLeaderCounts) {
+TEST_F(HeldForFirst, TimeWaitedUnderAnEarlierLeaderCounts) {
   configure({.hold_for_first_after = 5min});
   addGang("g", 2, 2, [&](PodBuilder& pod) {
     pod.request(kGpu, "4").edit().status.conditions = {
@@ -372,7 +374,7 @@ TEST_F(HeldForFirst, AGangThatCouldNeverFitHoldsNothing) {
   EXPECT_NE(h.boundTo("s15"), "");
 }
 
-TEST_F(HeldForFirst, AfterAHoldInVainOthersGetTheRoom) {
+TEST_F(HeldForFirst, OtherPodsGetTheCapacityAfterTheHoldTimesOut) {
   configure({.hold_timeout = 2min, .hold_for_first_after = 30s});
   addLarge("g", 2);
   pass(1min);
@@ -384,7 +386,7 @@ TEST_F(HeldForFirst, AfterAHoldInVainOthersGetTheRoom) {
   EXPECT_NE(h.boundTo("s8"), "");
 }
 
-TEST_F(Gangs, TheFirstGangHoldsTheNodesOfJobsAndNotThoseOfServices) {
+TEST_F(Gangs, TheFirstGangHoldsNodesThatRunBatchPodsButNotReplicaSets) {
   configure({.hold_for_first_after = 30s});
   addRack("a", 2);
   h.add(running("web", "a0", "1").owner("ReplicaSet", "web").started(h.clock.wallNow()));
@@ -410,7 +412,7 @@ TEST_F(Gangs, AGangBelowItsMinimumGoesBeforeTheFirstInTheQueue) {
   EXPECT_EQ(sent(), "g-2");
 }
 
-TEST_F(Gangs, FreedRoomGoesToTheHigherPriorityEvenDuringItsBackoff) {
+TEST_F(Gangs, FreedCapacityGoesToTheHigherPriorityEvenDuringItsBackoff) {
   addRack("a", 2);
   addRunning("old", "a", 2, 2);
   addGang("high", 2, 2, [](PodBuilder& pod) { pod.priority(1000).preemptNever(); });

@@ -1,5 +1,6 @@
-// Whole lives of gangs beside a stream of small pods. STOWAGE_STORIES says how many stories run,
-// and STOWAGE_FIRST_STORY the first seed. A single story prints its steps.
+// Simulates gangs from creation to completion, beside a stream of small pods, in random scenarios
+// (stories). STOWAGE_STORIES sets the number of stories, and STOWAGE_FIRST_STORY the first seed. A
+// single story also prints its steps.
 #include <gtest/gtest.h>
 
 #include <cmath>
@@ -46,7 +47,7 @@ class Life {
  private:
   int below(std::size_t bound) { return static_cast<int>(rng_.below(bound)); }
 
-  // Some small pods always wait, so freed room is taken at once.
+  // Keeps four small pods pending, so that they take any freed capacity immediately.
   void stream() {
     for (std::size_t i = cluster_.waitingSinglePods(); i < 4; ++i)
       cluster_.submit(
@@ -54,7 +55,8 @@ class Life {
     cluster_.after(8s, [this] { stream(); });
   }
 
-  // Each size divides the larger ones, so the sum tells whether they fit.
+  // Returns random GPU counts for a gang's pods, and whether the gang fits in the empty cluster.
+  // Each size divides the larger ones, so comparing the sum is enough.
   std::pair<std::vector<int>, bool> sizes(bool one_rack) {
     std::vector<int> gpus(2 + rng_.below(4), 2 << below(3));
     if (below(4) == 0) gpus.back() /= 2;
@@ -99,7 +101,7 @@ class Life {
   std::array<int, 2> racks_{};
 };
 
-TEST(GangLives, NoneStartsInPartAndWithBothOptionsEveryOneEnds) {
+TEST(GangLives, NoGangStartsPartlyAndAllFinishIfHoldsAndEvictionAreEnabled) {
   const std::uint64_t first = numberIn("STOWAGE_FIRST_STORY", 1);
   const std::uint64_t stories = numberIn("STOWAGE_STORIES", 100);
   std::map<std::string, std::uint64_t> counts;
@@ -118,22 +120,24 @@ TEST(GangLives, NoneStartsInPartAndWithBothOptionsEveryOneEnds) {
   }
 }
 
-// Minutes; a Job that never starts counts until the end.
+// Waiting times are in minutes. A Job that never starts waits until the end of the simulation.
 struct Waits {
-  double largest_tenth = 0;  // mean
+  double largest_tenth = 0;  // the mean wait of Jobs with more than two pods
   double longest = 0;
-  double others = 0;       // mean
-  double gpus_in_use = 0;  // percent
+  double others = 0;       // the mean wait of all other Jobs
+  double gpus_in_use = 0;  // in percent
 };
 
 struct Stream {
-  std::array<std::size_t, 20> nodes;  // of each of 20 Jobs; 0: one pod of 1, 2 or 4 GPUs
-  double load = 0;                    // the share of all GPUs that the Jobs ask for
+  // The sizes of 20 equally likely Jobs, in nodes. A size of 0 means one pod with 1, 2 or 4 GPUs.
+  std::array<std::size_t, 20> nodes;
+  // The share of all GPUs that the Jobs request.
+  double load = 0;
 };
 constexpr std::array<std::size_t, 20> kMostlySmall = {4, 4};
 constexpr std::array<std::size_t, 20> kMostlyGangs = {8, 4, 2, 2, 2, 2};
 
-// 16 nodes. Arrivals and run times are exponential.
+// Simulates 16 nodes. The gaps between Jobs and their run times are exponentially distributed.
 Waits waitsIn(const Stream& stream, const config::GangsConfig& gangs, Duration length,
               std::uint64_t seed) {
   constexpr int kNodes = 16;
@@ -171,7 +175,7 @@ Waits waitsIn(const Stream& stream, const config::GangsConfig& gangs, Duration l
           100 * cluster.gpu_time / (base::inSeconds(length) * kNodes * kGpusOfNode)};
 }
 
-TEST(GangStream, TheHoldForTheFirstShortensTheLongestWait) {
+TEST(GangStream, HoldForFirstAfterShortensTheLongestWait) {
   const Stream stream{kMostlyGangs, 0.8};
   EXPECT_LT(waitsIn(stream, {1h, 10min}, 8h, 1).longest, waitsIn(stream, {}, 8h, 1).longest);
 }

@@ -1,4 +1,4 @@
-// What the reservations of a gang mean for services and for moves.
+// Tests how the capacity reserved for a gang interacts with Deployments and the rebalancer's moves.
 #include "scheduling/cycle/move_reservations.h"
 #include "unit/scheduling/gangs/gang_fixture.h"
 
@@ -7,7 +7,7 @@ namespace {
 
 class GangReservations : public Gangs {
  protected:
-  // The gang runs on a0, and has lost a1. Only b0 could take the replacement.
+  // The gang runs on a0, and its other node, a1, is deleted. Only b0 could take the replacement.
   void loseAMember() {
     addRack("a", 2);
     addRack("b", 1);
@@ -31,13 +31,13 @@ class GangReservations : public Gangs {
   }
 };
 
-TEST_F(GangReservations, NoneWaitsForAService) {
+TEST_F(GangReservations, ANodeIsNotReservedIfADeploymentsPodIsInTheWay) {
   h.add(ofDeployment(onSpareNode("web", "2"), "1"));
   loseAMember();
   EXPECT_EQ(reservedCores(), 0);
 }
 
-TEST_F(GangReservations, NoneWaitsForAPodThatIsOlderThanTheTimeout) {
+TEST_F(GangReservations, ANodeIsNotReservedIfAPodOlderThanTheHoldTimeoutIsInTheWay) {
   h.add(onSpareNode("notebook", "2").started(h.clock.wallNow() - 1h));
   loseAMember();
   EXPECT_EQ(reservedCores(), 0);
@@ -71,7 +71,7 @@ TEST_F(GangReservations, ReservedCapacityIsNotFreeForASurgePod) {
   EXPECT_EQ(sent(), "urgent");
 }
 
-TEST_F(GangReservations, AGangEndsOnlyTheMovesToItsOwnNodes) {
+TEST_F(GangReservations, AGangCancelsOnlyTheMovesToTheNodesThatItTakes) {
   for (const std::string rack : {"a", "b"}) {
     addRack(rack, 2);
     const PodPtr pod = running(rack, rack + "0", "4").owner("ReplicaSet", rack);
@@ -86,7 +86,7 @@ TEST_F(GangReservations, AGangEndsOnlyTheMovesToItsOwnNodes) {
   EXPECT_EQ(h.scheduler->moves().renew("b0"), "");
 }
 
-TEST_F(GangReservations, TheFirstPodsOfAJobTakeADomainThatHoldsThemAll) {
+TEST_F(GangReservations, TheFirstPodsOfAJobTakeADomainThatFitsItsWholeParallelism) {
   addRack("a", 2);
   addRack("b", 8);
   addRack("c", 9);

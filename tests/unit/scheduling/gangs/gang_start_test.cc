@@ -1,4 +1,5 @@
-// A gang starts whole: who is a member, which domain it takes, and the volume that members share.
+// Tests the all-or-nothing start of a gang: which pods count as members, which topology domain the
+// gang takes, and how members share a volume.
 #include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
@@ -23,7 +24,7 @@ class GangStart : public Gangs {
   }
 };
 
-TEST_F(GangStart, PodsOfAnEarlierJobOfTheSameNameAreNoMembers) {
+TEST_F(GangStart, PodsOfAnEarlierJobOfTheSameNameAreNotMembers) {
   addRack("a", 6);
   addRunning("g", "a", 2, 2, ofInstance("old", 1));
   addGang("g", 8, 8, ofInstance("new", 2));
@@ -35,7 +36,7 @@ TEST_F(GangStart, PodsOfAnEarlierJobOfTheSameNameAreNoMembers) {
   EXPECT_EQ(h.binder.requests.size(), 8U);
 }
 
-TEST_F(GangStart, NorDoTheyCountInAPodGroupThatStaysOrWhenTheListHasThemLast) {
+TEST_F(GangStart, PodsOfAnEarlierJobDoNotCountInAReusedPodGroupEvenIfSeenLast) {
   const auto named = [](const Edit& edit) -> Edit {
     return [=](PodBuilder& pod) {
       edit(pod);
@@ -53,7 +54,7 @@ TEST_F(GangStart, NorDoTheyCountInAPodGroupThatStaysOrWhenTheListHasThemLast) {
   EXPECT_THAT(told("g-0older"), HasSubstr("left over from an earlier controller"));
 }
 
-TEST_F(GangStart, OfTwoJobsOfOneSecondTheOneThatRemainsHasTheGang) {
+TEST_F(GangStart, IfTwoJobsHaveTheSameCreationTimeTheRemainingOneStarts) {
   addGang("g", 2, 2, ofInstance("new", 1));
   addGang("g", 1, 2, ofInstance("old", 1));
   addRack("a", 2);
@@ -63,7 +64,7 @@ TEST_F(GangStart, OfTwoJobsOfOneSecondTheOneThatRemainsHasTheGang) {
   EXPECT_EQ(sent(), "g-0new g-1new");
 }
 
-TEST_F(GangStart, ARestartedJobSetDoesNotCountItsOtherJobOfTheLastAttempt) {
+TEST_F(GangStart, ARestartedJobSetDoesNotCountPodsOfItsPreviousAttempt) {
   const auto inSet = [](const char* attempt, int second) -> Edit {
     return [=](PodBuilder& pod) {
       ofInstance(attempt, second)(pod);
@@ -78,7 +79,7 @@ TEST_F(GangStart, ARestartedJobSetDoesNotCountItsOtherJobOfTheLastAttempt) {
   EXPECT_EQ(sent(), "");
 }
 
-TEST_F(GangStart, AnIndexThatHasFailedForGoodIsNotAwaited) {
+TEST_F(GangStart, APermanentlyFailedIndexIsNotAwaited) {
   addRack("a", 3);
   addGang("g", 2, 3);
   showJob(0, 0);
@@ -89,7 +90,7 @@ TEST_F(GangStart, AnIndexThatHasFailedForGoodIsNotAwaited) {
   EXPECT_EQ(sent(), "g-0 g-1");
 }
 
-TEST_F(GangStart, TheJobRemembersPodsThatHaveSucceededAndWereDeleted) {
+TEST_F(GangStart, DeletedSucceededPodsAreCountedFromTheJobStatus) {
   addRack("a", 3);
   showJob(3, 0);
   addGang("g", 2, 3);
@@ -97,7 +98,7 @@ TEST_F(GangStart, TheJobRemembersPodsThatHaveSucceededAndWereDeleted) {
   EXPECT_EQ(sent(), "g-0 g-1");
 }
 
-TEST_F(GangStart, MembersWithAffinityToEachOtherFindTheRackThatTakesAll) {
+TEST_F(GangStart, MembersWithAffinityToEachOtherFindTheRackThatFitsThemAll) {
   addRack("a", 1);
   addRack("b", 2);
   h.add(running("notebook", "a0", "1"));
@@ -107,7 +108,7 @@ TEST_F(GangStart, MembersWithAffinityToEachOtherFindTheRackThatTakesAll) {
   for (const auto& request : h.binder.requests) EXPECT_TRUE(request.node.view().starts_with('b'));
 }
 
-TEST_F(GangStart, TheLeaderTakesADomainThatHasMinResources) {
+TEST_F(GangStart, TheFirstPodTakesADomainThatFitsMinResources) {
   addRack("a", 1);
   addRack("b", 2);
   auto group = object<kubeapi::VolcanoPodGroup>(1);
@@ -146,12 +147,12 @@ class SharedVolume : public Gangs {
   }
 };
 
-TEST_F(SharedVolume, OneMemberAsksForItAndAllWaitUntilItIsMade) {
+TEST_F(SharedVolume, IsRequestedOnceAndAllMembersWaitUntilItIsProvisioned) {
   provision(makeVolume("pv"));
   EXPECT_EQ(sent(), "g-0 g-1");
 }
 
-TEST_F(SharedVolume, NoMemberIsBoundIfANodeCannotReachIt) {
+TEST_F(SharedVolume, NoMemberIsBoundIfOneNodeCannotReachTheVolume) {
   provision(makeVolume("pv").usableFrom("kubernetes.io/hostname", {"a0"}));
   wait();
   EXPECT_EQ(sent(), "");

@@ -1,5 +1,5 @@
-// STOWAGE_STORIES says how many stories run, and STOWAGE_FIRST_STORY the first seed. A single story
-// prints its steps.
+// Runs the random scenarios (stories) of gang_story.h. STOWAGE_STORIES sets the number of stories,
+// and STOWAGE_FIRST_STORY the first seed. A single story also prints its steps.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -14,7 +14,7 @@ std::uint64_t fromEnvironment(const char* name, std::uint64_t otherwise) {
   return text == nullptr ? otherwise : std::stoull(text);
 }
 
-TEST(GangStories, KeepTheRules) {
+TEST(GangStories, InvariantsHoldInRandomScenarios) {
   const std::uint64_t first = fromEnvironment("STOWAGE_FIRST_STORY", 1);
   const std::uint64_t stories = fromEnvironment("STOWAGE_STORIES", 300);
   Counts counts;

@@ -1,5 +1,6 @@
-// Story: a random story of competing gangs, judged by gang_world.h. Calls, answers and the watch
-// overtake each other, binds and volumes fail, and the scheduler crashes. Not thread safe.
+// Story runs a random scenario of competing gangs and checks the invariants in gang_world.h. API
+// calls, responses and watch events are reordered, binds and volume provisioning fail, and the
+// scheduler crashes. Not thread safe.
 #pragma once
 
 #include <fmt/format.h>
@@ -23,7 +24,7 @@ class Story : GangWorld {
   Story(std::uint64_t seed, Counts& counts, bool verbose)
       : rng_(seed), counts_(counts), verbose_(verbose) {}
 
-  // Throws if a rule is broken.
+  // Throws if the scheduler violates an invariant.
   void play() {
     priorities_ = oneIn(3) ? 3 : 1;
     for (int i = 2 + below(4); i > 0; --i) addNode();
@@ -167,7 +168,7 @@ class Story : GangWorld {
   // ---- the API server ----
 
   Gang& gangOf(const scheduling::PodRef& ref) { return *by_uid_.at(ref.uid).first; }
-  // Null: the pod is gone.
+  // Returns null if the pod no longer exists.
   Member* find(const scheduling::PodRef& ref) {
     Member* member = by_uid_.at(ref.uid).second;
     return member->pod != nullptr && member->pod->meta.uid == ref.uid ? member : nullptr;
@@ -237,7 +238,7 @@ class Story : GangWorld {
     return WriteOutcome::kDone;
   }
 
-  // Returns the error.
+  // Provisions the claim's volume. Returns an error message, which is empty on success.
   std::string provision(const scheduling::ObjectWrite& write) {
     Member& member = *by_uid_.at(write.pod.uid).second;
     const std::string name = write.name.str();
@@ -272,10 +273,11 @@ class Story : GangWorld {
     }
   }
 
-  // Takes what the scheduler has handed to its ports.
+  // Collects the API calls that the scheduler has made since the last step.
   void collect() {
     SchedulerHarness& h = *leader_;
-    // Their order can depend on addresses, and a seed must repeat its story.
+    // The order of the calls can depend on memory addresses. Sorting them keeps each seed
+    // reproducible.
     const auto uid = [](const auto& call) { return call.pod.uid; };
     std::ranges::stable_sort(h.binder.requests, std::less(), uid);
     std::ranges::stable_sort(h.status.patches, std::less(), uid);
@@ -344,8 +346,8 @@ class Story : GangWorld {
   }
 
   // Runs without faults until nothing has happened for longer than any backoff. That is too short
-  // for the periodic retry of all waiting pods, which would hide a missed event. Only a hold that
-  // keeps a gang from its room is waited out.
+  // for the periodic retry of all waiting pods, which would hide a missed event. The wait is
+  // extended only if a hold may be reserving capacity that another gang needs.
   void rest() {
     faults_ = false;
     scheduling::Scheduler& scheduler = *leader_->scheduler;
@@ -388,7 +390,8 @@ class Story : GangWorld {
   bool faults_ = false;
   std::unique_ptr<SchedulerHarness> leader_;
   std::unordered_map<base::Symbol, std::pair<Gang*, Member*>> by_uid_;
-  std::vector<scheduling::ResourceChange> objects_;  // all but pods, for the next leader
+  // All objects except pods, which are replayed to the next leader.
+  std::vector<scheduling::ResourceChange> objects_;
   std::deque<scheduling::ResourceChange> watch_;
   Steps calls_, answers_, kubelets_;
 };

@@ -1,4 +1,5 @@
-// Gangs of which some members have succeeded.
+// Tests the last wave of a gang: the members that remain to be scheduled after others have
+// succeeded.
 #include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
@@ -6,7 +7,7 @@ namespace {
 
 class LastWave : public Gangs {
  protected:
-  // They are called g-10, g-11, and so on. The minimum is four.
+  // Adds succeeded members named g-10, g-11, and so on. The gang's minimum is four.
   void addSucceeded(int pods, const Edit& edit = {}) {
     for (int i = 0; i < pods; ++i) {
       PodBuilder pod = member("g", 10 + i, 4).node("a0").phase("Succeeded");
@@ -23,7 +24,7 @@ class LastWave : public Gangs {
   }
 };
 
-TEST_F(LastWave, ItStartsAllOrNothingAlthoughItsPodsComeOneByOne) {
+TEST_F(LastWave, StartsAllOrNothingAlthoughItsPodsArriveOneByOne) {
   addRack("a", 1);
   addSucceeded(4);
   addGang("g", 1, 4);
@@ -36,7 +37,7 @@ TEST_F(LastWave, ItStartsAllOrNothingAlthoughItsPodsComeOneByOne) {
   EXPECT_EQ(sent(), "g-0 g-1");
 }
 
-TEST_F(LastWave, ARetriedPodNeedsNoMinResourcesAndMayComeBeforeTheNewsOfTheOthers) {
+TEST_F(LastWave, ARetriedPodStartsWithoutMinResourcesOnceTheOthersHaveSucceeded) {
   const Edit named = [](PodBuilder& pod) { pod.label("scheduling.x-k8s.io/pod-group", "g"); };
   addRack("a", 1);
   auto group = object<kubeapi::CoschedulingPodGroup>(4);
@@ -59,7 +60,7 @@ TEST_F(LastWave, AnEarlierJobOfTheSameNameDoesNotCount) {
   EXPECT_THAT(told("g-0"), HasSubstr("3 of its 4 pods exist"));
 }
 
-TEST_F(LastWave, PodsThatARestartDeletesDoNotCount) {
+TEST_F(LastWave, SucceededPodsThatAreBeingDeletedDoNotCount) {
   addRack("a", 4);
   addSucceeded(2);
   const kubeapi::PodPtr before = h.seen("g-10");
@@ -83,7 +84,7 @@ TEST_F(LastWave, AllJobsOfAJobSetCountUntilItRestarts) {
   EXPECT_EQ(sent(), "retried-0");
 }
 
-TEST_F(LastWave, KubernetesPodGroupWaitsAsWithKubeScheduler) {
+TEST_F(LastWave, AKubernetesPodGroupIgnoresSucceededPodsLikeKubeScheduler) {
   addRack("a", 1);
   show(object(4));
   addSucceeded(3, inPodGroup);

@@ -1,4 +1,4 @@
-// Which pods a preemption takes if they belong to gangs.
+// Tests how preemption selects victims among the members of gangs.
 #include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
@@ -19,7 +19,7 @@ class GangVictimsTest : public Gangs {
   }
 };
 
-TEST_F(GangVictimsTest, PodsAboveAMinimumGoFirst) {
+TEST_F(GangVictimsTest, MembersAboveTheirGangsMinimumAreEvictedFirst) {
   addRack("a", 4);
   addRack("b", 4);
   addRunning("elastic", "a", 4, 2, startedAt(1));
@@ -28,7 +28,7 @@ TEST_F(GangVictimsTest, PodsAboveAMinimumGoFirst) {
   EXPECT_THAT(victims(), ElementsAre(HasSubstr("elastic"), HasSubstr("elastic")));
 }
 
-TEST_F(GangVictimsTest, ASinglePodTooSparesAGangOnOneNode) {
+TEST_F(GangVictimsTest, ASinglePreemptorEvictsALonePodRatherThanAGang) {
   addRack("a", 1);
   h.add(running("alone", "a0", "2").started(base::WallTime(1s)));
   for (int i = 0; i < 2; ++i)
@@ -39,7 +39,7 @@ TEST_F(GangVictimsTest, ASinglePodTooSparesAGangOnOneNode) {
   EXPECT_THAT(victims(), ElementsAre("alone"));
 }
 
-TEST_F(GangVictimsTest, OneLargeGangBreaksRatherThanTwoSmallOnes) {
+TEST_F(GangVictimsTest, OneLargeGangIsEvictedRatherThanTwoSmallOnes) {
   addRack("a", 4);
   addRack("b", 2);
   addRack("c", 2);
@@ -50,7 +50,7 @@ TEST_F(GangVictimsTest, OneLargeGangBreaksRatherThanTwoSmallOnes) {
   EXPECT_THAT(victims(), ElementsAre("large-0", "large-1", "large-2", "large-3"));
 }
 
-TEST_F(GangVictimsTest, ButTheSmallestThatIsEnough) {
+TEST_F(GangVictimsTest, TheSmallestGangThatFreesEnoughCapacityIsEvicted) {
   addRack("a", 4);
   addRack("b", 2);
   addRunning("large", "a", 4, 4, startedAt(2));
@@ -59,7 +59,7 @@ TEST_F(GangVictimsTest, ButTheSmallestThatIsEnough) {
   EXPECT_THAT(victims(), ElementsAre("small-0", "small-1"));
 }
 
-TEST_F(GangVictimsTest, PodsThatAWholeGangMakesNeedlessAreSpared) {
+TEST_F(GangVictimsTest, OtherPodsAreSparedIfEvictingAWholeGangFreesEnough) {
   addRack("a", 3);
   addRack("b", 2);
   addRunning("whole", "a", 3, 3,

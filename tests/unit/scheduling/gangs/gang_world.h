@@ -1,5 +1,5 @@
-// GangWorld: the cluster of a random story as its API server has it, and the rules that it must
-// keep. The rules share no code with the scheduler. Not thread safe.
+// GangWorld holds the API server's state in a random gang scenario, and checks the invariants that
+// the scheduler must maintain. The checks share no code with the scheduler. Not thread safe.
 #pragma once
 
 #include <algorithm>
@@ -21,7 +21,7 @@ struct GangWorld {
   };
   struct Member {
     int cores = 0;        // 1, 2 or 4
-    kubeapi::PodPtr pod;  // null: it does not exist
+    kubeapi::PodPtr pod;  // null if the pod does not exist
     bool has_volume = false;
     [[nodiscard]] bool alive() const { return pod != nullptr && !pod->meta.deletion_time; }
     [[nodiscard]] bool runs() const { return alive() && !pod->spec.node_name.empty(); }
@@ -35,12 +35,14 @@ struct GangWorld {
     bool one_rack = false;
     bool evicted_whole = false;
     bool has_claims = false;
-    std::vector<Member> members;  // the largest first; all equal if they exceed the minimum
+    // Sorted by size, largest first. If there are more members than the minimum, all have the same
+    // size.
+    std::vector<Member> members;
     bool has_object = false;
     bool ended = false;
     bool ever_bound = false;
-    bool sent = false;  // the present leader has sent a bind
-    bool hurt = false;  // by a refused or lost bind, or by an eviction
+    bool sent = false;  // the current leader has sent a bind for this gang
+    bool hurt = false;  // a bind was refused or lost, or a member was evicted
     [[nodiscard]] int running() const {
       return static_cast<int>(std::ranges::count_if(members, &Member::runs));
     }
@@ -72,7 +74,8 @@ struct GangWorld {
     });
   }
 
-  // How many waiting members fit. Each size divides the larger ones, so first fit is exact.
+  // Returns how many waiting members fit. Each size divides the larger ones, so first fit is
+  // optimal.
   [[nodiscard]] int roomFor(const Gang& gang) const {
     int most = 0;
     for (int rack = 0; rack < (gang.one_rack ? kRacks : 1); ++rack) {
@@ -92,7 +95,7 @@ struct GangWorld {
     return most;
   }
 
-  // The scheduler has sent so many binds of the gang in one step.
+  // Checks that a gang's first binds reach its minimum. `binds` is the number sent in one step.
   static void checkSent(const Gang& gang, int binds) {
     require(gang.sent || gang.ever_bound || binds >= gang.minimum, gang, "starts in part");
   }
@@ -103,7 +106,8 @@ struct GangWorld {
     require(member.has_volume == gang.has_claims, gang, "is bound before its volume");
   }
 
-  // A gang has room, and another one is below its minimum: the scheduler may hold the room for it.
+  // Returns true if a waiting gang would fit while another gang runs below its minimum. The
+  // scheduler may then be reserving the free capacity for that other gang.
   [[nodiscard]] bool isRoomHeldBack() const {
     return std::ranges::any_of(gangs, [&](const Gang& gang) {
       return gang.has_object && std::ranges::any_of(gang.members, &Member::waits) &&
@@ -113,7 +117,7 @@ struct GangWorld {
     });
   }
 
-  // All calls are answered, and all backoffs have ended.
+  // Call this when all API calls have been answered and all backoffs have expired.
   void checkAtRest() const {
     for (const Gang& gang : gangs) {
       require(!gang.partial() || gang.hurt, gang, "is partly bound without a fault");
@@ -130,7 +134,7 @@ struct GangWorld {
     }
   }
 
-  // All gangs that reached their minimum have ended.
+  // Call this after ending every gang that reached its minimum. Any remaining pod shows a deadlock.
   void checkAtEnd() const {
     for (const Gang& gang : gangs) require(gang.running() == 0, gang, "is in a deadlock");
   }

@@ -6,7 +6,7 @@ namespace {
 
 using ::testing::Contains;
 
-// Two gangs of four have lost a node each, and their replacements wait.
+// Two gangs with a minimum of four have each lost a node, and the replacement pods are pending.
 class IdleGangsTest : public Gangs {
  protected:
   void start(const Edit& edit = {}) {
@@ -19,7 +19,7 @@ class IdleGangsTest : public Gangs {
   }
 };
 
-TEST_F(IdleGangsTest, ByDefaultTheyAreNamedWithWhatTheyHoldAndStay) {
+TEST_F(IdleGangsTest, ByDefaultTheyAreReportedWithTheirRequestsButNotEvicted) {
   start();
   pass(20min);
   EXPECT_THAT(victims(), IsEmpty());
@@ -35,7 +35,7 @@ TEST_F(IdleGangsTest, ByDefaultTheyAreNamedWithWhatTheyHoldAndStay) {
   EXPECT_TRUE(h.gang_gauges.shown.empty());
 }
 
-TEST_F(IdleGangsTest, OneIsEvictedAndItsRoomCompletesTheOther) {
+TEST_F(IdleGangsTest, EvictingOneGangFreesCapacityThatCompletesTheOther) {
   configure({.evict_below_minimum_after = 2min});
   start();
   pass(110s);
@@ -66,7 +66,7 @@ TEST_F(IdleGangsTest, AGangWhoseSucceededPodIsDeletedIsNotEvicted) {
   EXPECT_THAT(victims(), IsEmpty());
 }
 
-TEST_F(IdleGangsTest, AMarkKeepsTheWholeGang) {
+TEST_F(IdleGangsTest, OneDoNotDisruptAnnotationProtectsTheWholeGang) {
   configure({.evict_below_minimum_after = 1min});
   start([](PodBuilder& pod) {
     if (pod.edit().meta.name.view().ends_with('2'))
@@ -78,7 +78,7 @@ TEST_F(IdleGangsTest, AMarkKeepsTheWholeGang) {
               Contains(HasSubstr("It is not evicted: pod g-2 is protected by")));
 }
 
-TEST_F(IdleGangsTest, SoDoesABudget) {
+TEST_F(IdleGangsTest, APodDisruptionBudgetProtectsTheWholeGang) {
   configure({.evict_below_minimum_after = 1min});
   auto budget = std::make_shared<kubeapi::PodDisruptionBudget>();
   budget->meta = makePod("budget").build()->meta;
@@ -100,7 +100,7 @@ TEST_F(IdleGangsTest, AGangWhoseMembersHaveCompletedIsNotBelowItsMinimum) {
   EXPECT_THAT(h.notes("PodGroupBelowMinimum"), IsEmpty());
 }
 
-TEST_F(IdleGangsTest, WithoutAWaitingMemberItIsReportedAndStays) {
+TEST_F(IdleGangsTest, AGangWithoutAPendingMemberIsReportedButNotEvicted) {
   configure({.evict_below_minimum_after = 1min});
   addRack("a", 3);
   addRunning("g", "a", 3, 4);

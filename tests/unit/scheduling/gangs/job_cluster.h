@@ -1,5 +1,6 @@
-// JobCluster: nodes of eight GPUs, Jobs and their controller on a virtual clock. It knows the
-// scheduler only by its API calls, and throws if they break a rule. Not thread safe.
+// JobCluster simulates nodes with eight GPUs each, Jobs and the Job controller on a virtual clock.
+// It observes only the scheduler's API calls, and throws if they violate an invariant. Not thread
+// safe.
 #pragma once
 
 #include <fmt/format.h>
@@ -23,11 +24,11 @@ class JobCluster {
  public:
   struct Job {
     std::string name;
-    std::vector<int> gpus;  // of each pod; a single pod is no gang
-    Duration left{};        // it makes progress only while all its pods run
+    std::vector<int> gpus;  // one entry per pod; a Job with one pod is not a gang
+    Duration left{};        // remaining run time, which decreases only while all pods run
     int priority = 0;
     bool one_rack = false;
-    bool fits = true;  // the empty cluster
+    bool fits = true;  // whether the Job would fit in the empty cluster
 
     std::string uid = {};
     Duration created{};
@@ -67,7 +68,7 @@ class JobCluster {
     require(leader_->metrics.value("stowage_scheduler_pod_faults_total") == 0, "an internal error");
   }
 
-  // It knows only what the API server has.
+  // Starts a new scheduler, which knows only the objects in the API server.
   void changeLeader() {
     note("a new leader");
     leader_ = std::make_unique<SchedulerHarness>(options_);
@@ -84,7 +85,7 @@ class JobCluster {
                      makeNode(name).cpu("64").memory("512Gi").allocatable(kGpu, "8").label(
                          "rack", std::to_string(rack)));
   }
-  // Its pods terminate until the node is replaced.
+  // Makes a node unreachable. Its pods remain terminating until the node is replaced.
   void loseNode(std::size_t choice, Duration replaced_after) {
     const kubeapi::NodePtr old =
         std::next(nodes_.begin(), static_cast<std::ptrdiff_t>(choice % nodes_.size()))->second;
@@ -114,7 +115,7 @@ class JobCluster {
     for (const int gpus : job.gpus) createPod(job, gpus);
     return job;
   }
-  // The garbage collector takes its time with the old pods.
+  // Deletes and recreates a Job. The garbage collector removes one old pod every two seconds.
   void createAgain(Job& job, std::vector<int> gpus, bool fits) {
     if (std::exchange(job.ended, true)) return;
     Duration delay{};
@@ -135,7 +136,7 @@ class JobCluster {
   }
 
   std::list<Job> jobs;
-  double gpu_time = 0;  // seconds, of Jobs that make progress
+  double gpu_time = 0;  // GPU seconds used by Jobs while all their pods were running
   std::map<std::string, std::uint64_t> counts;
 
  private:
@@ -188,7 +189,7 @@ class JobCluster {
     pods_[made->meta.uid] = {made, &job, gpus};
     leader_->scheduler->handle(scheduling::PodChange{nullptr, made});
   }
-  // The Job replaces the pod after its backoff.
+  // Starts the pod's termination. The Job controller creates a replacement after its backoff.
   void terminate(const Symbol& uid) {
     Pod& pod = pods_.at(uid);
     if (pod.object->meta.deletion_time) return;
@@ -274,7 +275,7 @@ class JobCluster {
     after(5s, [this, uid] { remove(uid); });
   }
 
-  // False: the scheduler has made no call.
+  // Serves the scheduler's pending API calls. Returns false if there were none.
   bool serve() {
     SchedulerHarness& h = *leader_;
     const auto binds = std::exchange(h.binder.requests, {});

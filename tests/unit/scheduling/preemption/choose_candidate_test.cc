@@ -1,5 +1,5 @@
-// The choice among nodes. Cases of kube-scheduler's default_preemption_test.go
-// (TestSelectBestCandidate), v1.36.3, expressed anew.
+// Tests the choice among candidate nodes. The cases are adapted from TestSelectBestCandidate in
+// default_preemption_test.go of kube-scheduler v1.36.3.
 #include "scheduling/algorithm/preemption/choose_candidate.h"
 
 #include <gtest/gtest.h>
@@ -15,11 +15,11 @@ using scheduling::chooseCandidate;
 
 struct Victim {
   int priority;
-  int started = 1000;  // below 0: has not started
+  int started = 1000;  // negative if the pod has not started
 };
 struct Node {
   std::size_t violations;
-  std::vector<Victim> victims;  // most important first
+  std::vector<Victim> victims;  // highest priority first
 };
 struct Case {
   const char* what;
@@ -81,13 +81,13 @@ std::vector<Case> cases() {
 
 class ChooseCandidate : public ::testing::TestWithParam<Case> {};
 
-TEST_P(ChooseCandidate, LosesLeast) {
+TEST_P(ChooseCandidate, SelectsTheLeastDisruptiveNode) {
   EXPECT_EQ(chooseCandidate(candidatesOf(GetParam().nodes)), GetParam().best);
 }
 
 INSTANTIATE_TEST_SUITE_P(Cases, ChooseCandidate, ::testing::ValuesIn(cases()));
 
-TEST(CandidatesWanted, IsAShareButAtLeastSoManyAndAtMostAll) {
+TEST(CandidatesWanted, IsAPercentageBetweenAMinimumAndTheNodeCount) {
   EXPECT_EQ(candidatesWanted(0, 10, 100), 0U);
   EXPECT_EQ(candidatesWanted(5, 10, 100), 5U);
   EXPECT_EQ(candidatesWanted(100, 10, 100), 100U);

@@ -1,5 +1,6 @@
-// Preemption for a pod that grows in place. tests/integration/two_schedulers/resize_test.py
-// compares the victims and the messages with those of kube-scheduler.
+// Tests preemption for a pod that is resized in place.
+// tests/integration/two_schedulers/resize_test.py compares the victims and the messages with those
+// of kube-scheduler.
 #include "unit/scheduling/preemption/preemption_fixture.h"
 
 namespace stowage::testing {
@@ -68,7 +69,7 @@ TEST_F(DeferredResizeTest, EvaluatesACompletedResizeAgainForANewGeneration) {
   expectVictims({"low"});
 }
 
-TEST_F(DeferredResizeTest, EvictsNoPodForTheResizeOfALessImportantPod) {
+TEST_F(DeferredResizeTest, EvictsNoPodToMakeSpaceForALowerPriorityResize) {
   h.add(growingTo("3", "other", 0));
   h.add(growingTo("2"));
   h.remove(h.seen("medium"));

@@ -1,4 +1,4 @@
-// Preemptions that the cluster overtakes, and victims that may not be deleted.
+// Tests preemptions during which the cluster changes, and victims that cannot be deleted.
 #include "unit/scheduling/preemption/preemption_fixture.h"
 
 namespace stowage::testing {
@@ -10,7 +10,8 @@ class EvictionsTest : public PreemptionTest {
     h.add(node("n"));
     h.add(running("guarded", "n", "2"));
   }
-  // The server refuses to delete that one; the others leave.
+  // Answers all pending evictions. The API server refuses to delete "guarded", and deletes the
+  // other victims.
   void answerAll() {
     for (; answered_ < h.evictor.evictions.size(); ++answered_) {
       const std::string name = h.evictor.evictions[answered_].victim.name.str();
@@ -27,7 +28,7 @@ class EvictionsTest : public PreemptionTest {
   std::size_t answered_ = 0;
 };
 
-TEST_F(EvictionsTest, ANodeThatComesWhileTheNominationIsWrittenSparesTheVictims) {
+TEST_F(EvictionsTest, ANodeAddedWhileTheNominationIsWrittenSparesTheVictims) {
   h.add(wanting("high", "3", 100));
   h.settle();
   ASSERT_EQ(h.evictor.nominations.size(), 1U);
@@ -47,7 +48,7 @@ TEST_F(EvictionsTest, VictimsAreEvictedIfANewNodeIsAlreadyFull) {
   expectVictims({"guarded"});
 }
 
-TEST_F(EvictionsTest, ANodeThatComesWhileVictimsAreDeletedIsNotMissed) {
+TEST_F(EvictionsTest, ANodeAddedWhileVictimsAreDeletedIsUsed) {
   h.add(wanting("high", "3", 100));
   h.settle();
   nominationDone();
@@ -59,13 +60,13 @@ TEST_F(EvictionsTest, ANodeThatComesWhileVictimsAreDeletedIsNotMissed) {
   EXPECT_EQ(h.boundTo("high"), "m");
 }
 
-TEST_F(EvictionsTest, AVictimThatMayNotBeDeletedDoesNotCostOthersTheirPlaceForEver) {
+TEST_F(EvictionsTest, OtherPodsAreNotEvictedRepeatedlyIfOneVictimCannotBeDeleted) {
   h.add(running("first", "n", "2"));
   h.add(wanting("high", "4", 100));
   h.settle();
   nominationDone();
   answerAll();
-  // One failure may be an accident.
+  // One failure may be temporary, so the scheduler preempts a second time.
   h.add(running("second", "n", "2"));
   h.advance(1s);
   h.settle();
@@ -78,7 +79,7 @@ TEST_F(EvictionsTest, AVictimThatMayNotBeDeletedDoesNotCostOthersTheirPlaceForEv
   h.advance(1s);
   EXPECT_EQ(h.settle(), 1);
   EXPECT_EQ(h.evictor.nominations.size(), 2U);
-  // What forbade it may have gone.
+  // The policy may have changed by now, so the scheduler tries again.
   h.advance(6min);
   h.settle();
   EXPECT_EQ(h.evictor.nominations.size(), 3U);

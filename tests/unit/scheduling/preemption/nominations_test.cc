@@ -1,10 +1,11 @@
-// Room that was promised is kept, and loops with a scheduler that does not keep it are broken.
+// Tests that a nomination reserves capacity, and that Stowage breaks preemption loops with a
+// scheduler that ignores the reservation.
 #include "unit/scheduling/preemption/preemption_fixture.h"
 
 namespace stowage::testing {
 namespace {
 
-TEST_F(PreemptionTest, RoomThatIsPromisedIsKeptFromLowerAndEqualPriorities) {
+TEST_F(PreemptionTest, NominatedCapacityIsWithheldFromLowerAndEqualPriorities) {
   h.add(node("n"));
   h.add(running("low", "n", "4"));
   h.add(wanting("high", "3", 100));
@@ -22,8 +23,9 @@ TEST_F(PreemptionTest, RoomThatIsPromisedIsKeptFromLowerAndEqualPriorities) {
   EXPECT_EQ(h.boundTo("fits-beside"), "n");
 }
 
-// kube-scheduler does not look at rules between pods when neither the pod nor a placed one has any.
-TEST_F(PreemptionTest, APodThatWasPromisedRoomKeepsOthersAway) {
+// kube-scheduler misses this case: it skips inter-pod rules if neither the incoming pod nor any
+// placed pod has one.
+TEST_F(PreemptionTest, ANominatedPodsAntiAffinityKeepsOtherPodsAway) {
   h.add(node("n").label("kubernetes.io/hostname", "n"));
   h.add(makePod("theirs").scheduler("other").priority(10).nominated("n").antiAffinity(
       "app=web", "kubernetes.io/hostname"));
@@ -34,7 +36,7 @@ TEST_F(PreemptionTest, APodThatWasPromisedRoomKeepsOthersAway) {
   EXPECT_EQ(h.boundTo("bystander"), "n");
 }
 
-TEST_F(PreemptionTest, APodWithSchedulingGatesKeepsItsPromisedRoom) {
+TEST_F(PreemptionTest, APodWithSchedulingGatesKeepsItsNominatedCapacity) {
   h.add(node("n"));
   PodBuilder gated = wanting("gated", "3", 10).nominated("n");
   gated.edit().spec.scheduling_gates = {"wait"};
@@ -44,7 +46,7 @@ TEST_F(PreemptionTest, APodWithSchedulingGatesKeepsItsPromisedRoom) {
   EXPECT_EQ(h.boundTo("equal"), "");
 }
 
-TEST_F(PreemptionTest, AHigherPriorityTakesPromisedRoom) {
+TEST_F(PreemptionTest, AHigherPriorityTakesNominatedCapacity) {
   h.add(node("n"));
   h.add(makePod("theirs").scheduler("other").cpu("3").priority(10).nominated("n"));
   h.add(wanting("low", "2", 5));
@@ -58,7 +60,7 @@ TEST_F(PreemptionTest, AHigherPriorityTakesPromisedRoom) {
   EXPECT_EQ(h.boundTo("high"), "n");
 }
 
-TEST_F(PreemptionTest, PromisesOfOtherSchedulersEnd) {
+TEST_F(PreemptionTest, CapacityIsFreedWhenAnotherSchedulersNominationEnds) {
   for (const char* how : {"cleared", "deleted", "bound elsewhere", "moved"}) {
     SchedulerHarness each(options());
     each.add(node("n"));
@@ -83,7 +85,7 @@ TEST_F(PreemptionTest, PromisesOfOtherSchedulersEnd) {
   }
 }
 
-TEST_F(PreemptionTest, ItsOwnPromisedNodeGoesFirst) {
+TEST_F(PreemptionTest, APodsNominatedNodeIsTriedFirst) {
   h.add(node("a"));
   h.add(node("b"));
   h.add(wanting("p", "1", 0).nominated("b"));
@@ -91,7 +93,7 @@ TEST_F(PreemptionTest, ItsOwnPromisedNodeGoesFirst) {
   EXPECT_EQ(h.boundTo("p"), "b");
 }
 
-TEST_F(PreemptionTest, APromiseOnANodeThatIsGoneOrFullHindersNothing) {
+TEST_F(PreemptionTest, APodGoesElsewhereIfItsNominatedNodeIsGoneOrFull) {
   h.add(node("a"));
   h.add(node("b"));
   h.add(running("x", "b", "4", 1000));
@@ -102,7 +104,7 @@ TEST_F(PreemptionTest, APromiseOnANodeThatIsGoneOrFullHindersNothing) {
   EXPECT_EQ(h.boundTo("q"), "a");
 }
 
-TEST_F(PreemptionTest, ANominationIsClearedWhenThereIsNoHope) {
+TEST_F(PreemptionTest, ANominationIsClearedIfPreemptionCannotHelp) {
   h.add(node("n"));
   h.add(running("x", "n", "4", 1000));
   h.add(wanting("p", "1", 0).nominated("n"));
@@ -111,7 +113,7 @@ TEST_F(PreemptionTest, ANominationIsClearedWhenThereIsNoHope) {
   EXPECT_EQ(h.status.patches.back().nominated_node, "");
 }
 
-TEST_F(PreemptionTest, LesserPromisesOfOursAreGivenBack) {
+TEST_F(PreemptionTest, APreemptorClearsOurLowerPriorityNominationsOnItsNode) {
   h.add(node("n"));
   h.add(running("a", "n", "4"));
   h.add(wanting("mid", "3", 50));
@@ -128,7 +130,7 @@ TEST_F(PreemptionTest, LesserPromisesOfOursAreGivenBack) {
   EXPECT_EQ(h.status.patches.front().nominated_node, "");
 }
 
-TEST_F(PreemptionTest, TwoPreemptorsDoNotShareOneRoom) {
+TEST_F(PreemptionTest, TwoPreemptorsAreNotNominatedForTheSameCapacity) {
   h.add(node("n1"));
   h.add(node("n2"));
   h.add(running("low1", "n1", "4"));
@@ -142,7 +144,7 @@ TEST_F(PreemptionTest, TwoPreemptorsDoNotShareOneRoom) {
 
 // ---- loops with another scheduler ----
 
-TEST_F(PreemptionTest, ALoopWithASchedulerThatRefillsTheRoomIsBroken) {
+TEST_F(PreemptionTest, ALoopWithASchedulerThatRefillsTheNodeIsBroken) {
   const auto theirs = [](int round) {
     auto pod = running("theirs" + std::to_string(round), "n", "3");
     pod.scheduler("other").owner("ReplicaSet", "rs");
@@ -157,7 +159,7 @@ TEST_F(PreemptionTest, ALoopWithASchedulerThatRefillsTheRoomIsBroken) {
     if (h.evictor.nominations.size() == h.evictor.evictions.size()) break;  // no more preemptions
     nominationDone();
     evictionDone(h.evictor.evictions.size() - 1);
-    // The other scheduler is faster than we are.
+    // The other scheduler takes the freed capacity first.
     h.add(theirs(round + 1));
     h.remove(h.seen("theirs" + std::to_string(round)));
     h.advance(20s);
@@ -180,8 +182,9 @@ TEST_F(PreemptionTest, ALoopWithASchedulerThatRefillsTheRoomIsBroken) {
   EXPECT_EQ(h.evictor.nominations.size(), 5U) << "once more after the pause";
 }
 
-// That it may not be evicted again does not make the eviction that is under way undone.
-TEST_F(PreemptionTest, WhoEndedALoopIsWaitedForAllTheSame) {
+// Detecting the loop forbids further evictions, but the last victim is already terminating. The
+// preemptor must wait for it instead of evicting a pod on another node.
+TEST_F(PreemptionTest, ThePreemptorWaitsForTheVictimThatRevealedALoop) {
   const auto theirs = [](int round) {
     auto pod = running("theirs" + std::to_string(round), "n", "3");
     pod.scheduler("other").owner("ReplicaSet", "rs");
@@ -209,7 +212,7 @@ TEST_F(PreemptionTest, WhoEndedALoopIsWaitedForAllTheSame) {
   EXPECT_EQ(h.evictor.nominations.size(), 4U);
 }
 
-// The other scheduler evicts ours in turn, and our owner makes a new pod each time.
+// The other scheduler preempts our pod in return, and the pod's ReplicaSet replaces it each time.
 TEST_F(PreemptionTest, AMutualLoopIsBroken) {
   h.add(node("n"));
   int round = 0;

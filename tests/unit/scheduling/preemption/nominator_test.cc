@@ -23,7 +23,7 @@ kubeapi::PodPtr pod(const char* name, const char* nominated = "") {
   return makePod(name).nominated(nominated);
 }
 
-TEST(NominatorTest, TakesPromisesFromPodsAsTheyAreSeen) {
+TEST(NominatorTest, TracksTheNominationsOfObservedPods) {
   Nominator nominator;
   EXPECT_EQ(nominator.observe(pod("a")), "");
   EXPECT_TRUE(nominator.empty());
@@ -39,7 +39,7 @@ TEST(NominatorTest, TakesPromisesFromPodsAsTheyAreSeen) {
   EXPECT_TRUE(nominator.empty());
 }
 
-TEST(NominatorTest, OurDecisionOutlivesWhatTheWatchShowsFromBefore) {
+TEST(NominatorTest, AStaleWatchEventDoesNotOverrideOurNomination) {
   Nominator nominator;
   nominator.decide(pod("a"), "n1");
   EXPECT_EQ(nominator.observe(pod("a")), "");
@@ -51,7 +51,7 @@ TEST(NominatorTest, OurDecisionOutlivesWhatTheWatchShowsFromBefore) {
   EXPECT_EQ(nominator.nodeOf("uid-default-a"), "");
 }
 
-TEST(NominatorTest, TakingAPromiseBackOutlivesItsEchoToo) {
+TEST(NominatorTest, AStaleWatchEventDoesNotRestoreAClearedNomination) {
   Nominator nominator;
   nominator.observe(pod("a", "n1"));
   EXPECT_EQ(nominator.decide(pod("a", "n1"), ""), "n1");

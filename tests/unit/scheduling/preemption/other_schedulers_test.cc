@@ -1,4 +1,4 @@
-// Preemption where its result is not Stowage's alone to decide.
+// Tests preemption when another scheduler or an admission policy can affect the outcome.
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 #include "unit/scheduling/gangs/gang_fixture.h"
 
@@ -9,7 +9,8 @@ class PreemptionBesideOthers : public Gangs {
  protected:
   PreemptionBesideOthers() { h.add(node("n")); }
 
-  // It is younger than other pods, so kube-scheduler would choose it.
+  // Returns a pod of kube-scheduler. It started later than the other pods, so kube-scheduler's
+  // rules would select it as the victim.
   static PodBuilder theirs(const char* name, const char* cpu) {
     return running(name, "n", cpu)
         .started(base::WallTime(2000s))
@@ -55,7 +56,7 @@ TEST_F(PreemptionBesideOthers, PrefersANodeWithOwnVictims) {
   expectVictims({"ours"});
 }
 
-TEST_F(PreemptionBesideOthers, AllNamespacesMakesTheirPodsOrdinaryVictims) {
+TEST_F(PreemptionBesideOthers, RoutingAllNamespacesRemovesThePreferenceForOwnVictims) {
   auto ns = std::make_shared<kubeapi::Namespace>();
   ns->meta.name = "default";
   h.see(kubeapi::NamespacePtr(ns));
@@ -69,14 +70,14 @@ TEST_F(PreemptionBesideOthers, AllNamespacesMakesTheirPodsOrdinaryVictims) {
   expectVictims({"theirs"});
 }
 
-TEST_F(PreemptionBesideOthers, PriorityCountsMore) {
+TEST_F(PreemptionBesideOthers, ALowerPriorityOutweighsThePreferenceForOwnVictims) {
   h.add(theirs("theirs", "2"));
   h.add(running("ours", "n", "2", 1));
   preemptFor(wanting("urgent", "2", 10));
   expectVictims({"theirs"});
 }
 
-TEST_F(PreemptionBesideOthers, PausesAfterOneRoundUntilTheNamespaceIsRouted) {
+TEST_F(PreemptionBesideOthers, PausesAfterLosingTheFreedCapacityUntilTheNamespaceIsRouted) {
   loseTheCapacityOf(wanting("urgent", "3", 10));
   EXPECT_EQ(h.evictor.nominations.size(), 1U);
   EXPECT_THAT(told("urgent"), HasSubstr("went to new pods of default-scheduler."));
@@ -85,7 +86,7 @@ TEST_F(PreemptionBesideOthers, PausesAfterOneRoundUntilTheNamespaceIsRouted) {
   EXPECT_EQ(h.evictor.nominations.size(), 2U);
 }
 
-TEST_F(PreemptionBesideOthers, AGangNamesTheOtherSchedulerToo) {
+TEST_F(PreemptionBesideOthers, AGangsMessageNamesTheSchedulerThatTookTheCapacity) {
   loseTheCapacityOf(member("g", 0, 1).priority(10));
   EXPECT_EQ(h.evictor.nominations.size(), 1U);
   EXPECT_THAT(told("g-0"), HasSubstr("went to new pods of default-scheduler"));

@@ -1,4 +1,5 @@
-// PreemptionTest: a whole scheduler with an evictor whose answers the test gives. Not thread safe.
+// PreemptionTest runs a whole scheduler with a fake evictor, whose responses the test supplies. Not
+// thread safe.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -55,13 +56,14 @@ class PreemptionTest : public ::testing::Test {
     h.scheduler->handle(
         scheduling::EvictionAnswer{h.evictor.evictions.at(index), outcome, message});
   }
-  // The watch shows the nomination that was written last.
+  // Delivers the most recently written nomination to the scheduler as a watch event.
   void echoNomination(const std::string& pod) {
     kubeapi::Pod copy = *h.seen(pod);
     copy.status.nominated_node = *h.evictor.nominations.back().nominated_node;
     h.update(std::make_shared<const kubeapi::Pod>(std::move(copy)));
   }
-  // The watch shows the victim leaving, marked by us.
+  // Delivers a watch event in which the victim is terminating and has Stowage's DisruptionTarget
+  // condition.
   void leaving(const std::string& pod) {
     kubeapi::Pod copy = *h.seen(pod);
     copy.meta.deletion_time = base::WallTime(5000s);
@@ -73,7 +75,7 @@ class PreemptionTest : public ::testing::Test {
     copy.status.conditions.push_back(mark);
     h.update(std::make_shared<const kubeapi::Pod>(std::move(copy)));
   }
-  // The pod itself changes in a way that makes it try again.
+  // Changes a label of the pod, so that the scheduler retries it.
   void touch(const std::string& pod) {
     kubeapi::Pod copy = *h.seen(pod);
     copy.meta.labels = labels({{"touched", std::to_string(++touched_)}});

@@ -18,7 +18,8 @@ kubeapi::PodPtr ownedBy(const char* owner, const std::string& name) {
 
 class PreemptionLoopsTest : public ::testing::Test {
  protected:
-  // `uid` of ours evicts a fresh pod of their owner; the number of loops found.
+  // Lets the pod `name` of the owner `ours` preempt a new pod of the owner `theirs`. Returns the
+  // number of loops detected.
   std::size_t preempt(const char* name, const char* ours = "ours", const char* theirs = "theirs") {
     const kubeapi::PodPtr preemptor = ownedBy(ours, name);
     const std::vector<kubeapi::PodPtr> victims = {ownedBy(theirs, "v" + std::to_string(++made_))};
@@ -34,14 +35,14 @@ class PreemptionLoopsTest : public ::testing::Test {
   int made_ = 0;
 };
 
-TEST_F(PreemptionLoopsTest, ManyFirstPreemptionsAmongTwoOwnersAreNoLoop) {
+TEST_F(PreemptionLoopsTest, ManyPodsThatEachPreemptOnceAreNotALoop) {
   for (int i = 0; i < 200; ++i) {
     EXPECT_EQ(preempt(("p" + std::to_string(i)).c_str()), 0U);
   }
   EXPECT_FALSE(barred());
 }
 
-TEST_F(PreemptionLoopsTest, OnePodThatPreemptsAgainAndAgainIsALoop) {
+TEST_F(PreemptionLoopsTest, OnePodThatPreemptsRepeatedlyIsALoop) {
   EXPECT_EQ(preempt("p"), 0U);
   EXPECT_EQ(preempt("p"), 0U);
   EXPECT_EQ(preempt("p"), 0U);
@@ -52,7 +53,7 @@ TEST_F(PreemptionLoopsTest, OnePodThatPreemptsAgainAndAgainIsALoop) {
   EXPECT_FALSE(barred("a third", "theirs"));
 }
 
-TEST_F(PreemptionLoopsTest, AnOwnerThatLosesItsPodsEachTimeIsInALoop) {
+TEST_F(PreemptionLoopsTest, RepeatedlyPreemptingAndThenLosingThePodIsALoop) {
   std::size_t loops = 0;
   for (int i = 0; i < 4; ++i) {
     const std::string name = "p" + std::to_string(i);
@@ -63,7 +64,7 @@ TEST_F(PreemptionLoopsTest, AnOwnerThatLosesItsPodsEachTimeIsInALoop) {
   EXPECT_TRUE(barred());
 }
 
-TEST_F(PreemptionLoopsTest, ThePauseGrowsAndEnds) {
+TEST_F(PreemptionLoopsTest, ThePauseDoublesUpToAnHour) {
   for (int i = 0; i < 4; ++i) preempt("p");
   now_ += 59s;
   EXPECT_TRUE(barred());
@@ -82,14 +83,14 @@ TEST_F(PreemptionLoopsTest, ThePauseGrowsAndEnds) {
   EXPECT_EQ(minutes, 60) << "an hour is the longest";
 }
 
-TEST_F(PreemptionLoopsTest, QuietTimeForgivesAll) {
+TEST_F(PreemptionLoopsTest, ALoopIsForgottenAfterTenQuietMinutes) {
   for (int i = 0; i < 4; ++i) preempt("p");
   now_ += 1min + 10min + 1s;
   EXPECT_EQ(preempt("p"), 0U);
   EXPECT_FALSE(barred());
 }
 
-TEST_F(PreemptionLoopsTest, SlowRepetitionIsNoLoop) {
+TEST_F(PreemptionLoopsTest, SlowRepetitionIsNotALoop) {
   for (int i = 0; i < 20; ++i) {
     EXPECT_EQ(preempt("p"), 0U);
     now_ += 11min;
@@ -104,7 +105,7 @@ TEST_F(PreemptionLoopsTest, SeveralVictimsOfOneOwnerAreOnePreemption) {
   EXPECT_EQ(loops_.pairs(), 1U);
 }
 
-TEST_F(PreemptionLoopsTest, BarePodsAreKnownByTheirName) {
+TEST_F(PreemptionLoopsTest, PodsWithoutAnOwnerAreIdentifiedByName) {
   const kubeapi::PodPtr first = makePod("web").uid("1");
   const kubeapi::PodPtr again = makePod("web").uid("2");
   EXPECT_EQ(PreemptionLoops::ownerOf(*first), PreemptionLoops::ownerOf(*again));

@@ -1,4 +1,5 @@
-// Preemption for the sake of rules between pods: the dry run counts them on the real cache.
+// Tests preemption to satisfy inter-pod affinity and spread rules. The dry run evaluates these
+// rules on the real cache.
 #include "unit/scheduling/preemption/preemption_fixture.h"
 
 namespace stowage::testing {
@@ -8,7 +9,7 @@ constexpr std::string_view kHost = "kubernetes.io/hostname";
 
 NodeBuilder host(std::string_view name) { return node(name).label(kHost, name); }
 
-TEST_F(PreemptionTest, APodThatMustStayAwayIsEvicted) {
+TEST_F(PreemptionTest, APodThatMatchesThePreemptorsAntiAffinityIsEvicted) {
   h.add(host("n"));
   h.add(running("foe", "n", "1").label("app", "db"));
   h.add(running("bystander", "n", "1"));
@@ -22,7 +23,7 @@ TEST_F(PreemptionTest, APodThatMustStayAwayIsEvicted) {
   EXPECT_EQ(h.boundTo("high"), "n");
 }
 
-TEST_F(PreemptionTest, APodThatKeepsOthersAwayIsEvicted) {
+TEST_F(PreemptionTest, APodWhoseAntiAffinityMatchesThePreemptorIsEvicted) {
   h.add(host("n"));
   h.add(running("keeper", "n", "1").antiAffinity("app=web", kHost));
   h.add(wanting("high", "1", 100).label("app", "web"));
@@ -31,7 +32,7 @@ TEST_F(PreemptionTest, APodThatKeepsOthersAwayIsEvicted) {
   expectVictims({"keeper"});
 }
 
-TEST_F(PreemptionTest, NobodyIsEvictedForAFriendThatIsNotThere) {
+TEST_F(PreemptionTest, NoPodIsEvictedIfARequiredAffinityMatchesNoPod) {
   h.add(host("n"));
   h.add(running("low", "n", "1"));
   h.add(wanting("high", "1", 100).affinity("app=db", kHost));
@@ -50,9 +51,9 @@ TEST_F(PreemptionTest, ThePodThatExceedsTheSkewIsEvictedAndNoOther) {
   expectVictims({"mate"});
 }
 
-// kube-scheduler waits until it is gone. Seen by its deletion's answer or not at all: no event
-// follows.
-TEST_F(PreemptionTest, ForSpreadingThereIsRoomOnceTheVictimHasBegunToLeave) {
+// A terminating pod does not count for spreading, although kube-scheduler waits until it is gone.
+// No further event follows here, so the eviction's response must requeue the preemptor.
+TEST_F(PreemptionTest, ASpreadConstraintIsSatisfiedOnceTheVictimIsTerminating) {
   h.add(host("a"));
   h.add(host("b").unschedulable());
   h.add(running("mate", "a", "1").label("app", "web"));
@@ -66,8 +67,9 @@ TEST_F(PreemptionTest, ForSpreadingThereIsRoomOnceTheVictimHasBegunToLeave) {
   EXPECT_EQ(h.boundTo("high"), "a");
 }
 
-// kube-scheduler forgets the port with the first of its holders, and would evict in vain.
-TEST_F(PreemptionTest, AHostPortThatTwoPodsHoldIsFreeWhenBothHaveLeft) {
+// kube-scheduler considers the port free once one of its users is removed, and would evict that pod
+// in vain.
+TEST_F(PreemptionTest, AHostPortThatTwoPodsUseIsFreedOnlyByEvictingBoth) {
   h.add(node("n"));
   h.add(running("low", "n", "1").hostPort(80));
   h.add(running("equal", "n", "1", 100).hostPort(80));

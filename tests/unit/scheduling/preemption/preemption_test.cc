@@ -1,12 +1,12 @@
-// Preemption through the whole scheduler: who is evicted, in which order things are written, and
-// what the preemptor does until its room is free.
+// Tests preemption in a whole scheduler: which pods are evicted, in which order the API calls are
+// made, and what the preemptor does until the capacity is free.
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 #include "unit/scheduling/preemption/preemption_fixture.h"
 
 namespace stowage::testing {
 namespace {
 
-TEST_F(PreemptionTest, NominatesThenMarksAndDeletesThenBinds) {
+TEST_F(PreemptionTest, NominatesThenSetsDisruptionTargetAndDeletesThenBinds) {
   h.add(node("n"));
   h.add(running("low", "n", "3"));
   h.add(wanting("high", "2", 100));
@@ -51,7 +51,7 @@ TEST_F(PreemptionTest, NominatesThenMarksAndDeletesThenBinds) {
   EXPECT_EQ(metric("scheduler_preemption_victims"), 1);
 }
 
-TEST_F(PreemptionTest, AVictimThatLeavesBeforeItsDeletionIsAnsweredIsNoticed) {
+TEST_F(PreemptionTest, AVictimThatDisappearsBeforeTheDeleteResponseIsNoticed) {
   h.add(node("n"));
   h.add(running("low", "n", "3"));
   h.add(wanting("high", "2", 100));
@@ -65,7 +65,7 @@ TEST_F(PreemptionTest, AVictimThatLeavesBeforeItsDeletionIsAnsweredIsNoticed) {
   EXPECT_EQ(h.boundTo("high"), "n");
 }
 
-TEST_F(PreemptionTest, NobodyIsEvictedWhenTheRoomIsFreeBeforeTheNominationStands) {
+TEST_F(PreemptionTest, NoPodIsEvictedIfCapacityIsFreedBeforeTheNominationIsWritten) {
   h.add(node("n"));
   h.add(running("low", "n", "2"));
   h.add(running("other", "n", "2", 200));
@@ -79,7 +79,7 @@ TEST_F(PreemptionTest, NobodyIsEvictedWhenTheRoomIsFreeBeforeTheNominationStands
   EXPECT_EQ(metric("scheduler_preemption_victims"), 0);
 }
 
-TEST_F(PreemptionTest, APreemptorThatIsGoneCostsNobodyItsPlace) {
+TEST_F(PreemptionTest, NoPodIsEvictedForADeletedPreemptor) {
   h.add(node("n"));
   h.add(running("low", "n", "3"));
   h.add(wanting("high", "2", 100));
@@ -89,7 +89,7 @@ TEST_F(PreemptionTest, APreemptorThatIsGoneCostsNobodyItsPlace) {
   expectVictims({});
 }
 
-TEST_F(PreemptionTest, PolicyNeverSaysSo) {
+TEST_F(PreemptionTest, TheMessageExplainsPreemptionPolicyNever) {
   h.add(node("n"));
   h.add(running("low", "n", "3"));
   h.add(wanting("high", "2", 100).preemptNever());
@@ -114,7 +114,7 @@ TEST_F(PreemptionTest, EqualAndHigherPrioritiesAreNeverEvicted) {
             "0/2 nodes are available: 2 No preemption victims found for incoming pod.");
 }
 
-TEST_F(PreemptionTest, TheMessageCountsWhatWasTriedInVain) {
+TEST_F(PreemptionTest, TheMessageCountsWhyPreemptionFailedOnEachNode) {
   h.add(node("n1"));
   h.add(node("n2").taint("a", "b"));
   h.add(makeNode("n3").cpu("1").memory("8Gi"));
@@ -131,7 +131,7 @@ TEST_F(PreemptionTest, TheMessageCountsWhatWasTriedInVain) {
             "scheduling.");
 }
 
-TEST_F(PreemptionTest, NoNodeThatPodsAreTheReasonForIsSaidToo) {
+TEST_F(PreemptionTest, TheMessageSaysThatPreemptionIsNotHelpfulForATaintedNode) {
   h.add(node("n").taint("a", "b"));
   h.add(wanting("p", "2", 100));
   h.settle();
@@ -141,7 +141,7 @@ TEST_F(PreemptionTest, NoNodeThatPodsAreTheReasonForIsSaidToo) {
             "scheduling.");
 }
 
-TEST_F(PreemptionTest, APodThatNamesNoNodeSaysNothingOfPreemption) {
+TEST_F(PreemptionTest, TheMessageOmitsPreemptionIfNodeAffinityTermsConflict) {
   h.add(node("n"));
   const auto pod = [](const char* name) {
     auto made = makePod(name);
@@ -156,7 +156,7 @@ TEST_F(PreemptionTest, APodThatNamesNoNodeSaysNothingOfPreemption) {
   EXPECT_EQ(h.lastCondition(), "0/1 nodes are available: pod affinity terms conflict.");
 }
 
-TEST_F(PreemptionTest, WhereThePluginIsOffOnlyClaimsSpeak) {
+TEST_F(PreemptionTest, WithoutThePluginTheMessageMentionsOnlyClaims) {
   HarnessOptions off = options();
   disable(off.profile, "DefaultPreemption");
   SchedulerHarness each(off);
@@ -169,7 +169,7 @@ TEST_F(PreemptionTest, WhereThePluginIsOffOnlyClaimsSpeak) {
   EXPECT_THAT(each.evictor.nominations, IsEmpty());
 }
 
-TEST_F(PreemptionTest, VictimsOfOtherSchedulersTooUnlessTheProfileSparesThem) {
+TEST_F(PreemptionTest, EvictsPodsOfOtherSchedulersUnlessTheProfileSparesThem) {
   h.add(node("n"));
   h.add(running("theirs", "n", "3").scheduler("default-scheduler"));
   h.add(wanting("high", "2", 100));
@@ -187,7 +187,7 @@ TEST_F(PreemptionTest, VictimsOfOtherSchedulersTooUnlessTheProfileSparesThem) {
   EXPECT_THAT(spared.evictor.nominations, IsEmpty());
 }
 
-TEST_F(PreemptionTest, WaitsWhileItsVictimsTerminate) {
+TEST_F(PreemptionTest, ThePreemptorWaitsWhileItsVictimsTerminate) {
   h.add(node("n"));
   h.add(node("m"));
   h.add(running("low", "n", "3"));
@@ -199,7 +199,7 @@ TEST_F(PreemptionTest, WaitsWhileItsVictimsTerminate) {
   nominationDone();
   evictionDone(0);
   echoNomination("high");
-  // Something on m makes the pod try again before the watch shows the deletion, and after it.
+  // The pod is retried once before the watch shows the victim terminating, and once afterwards.
   for (const bool seen : {false, true}) {
     if (seen) leaving("low");
     touch("high");
@@ -215,8 +215,9 @@ TEST_F(PreemptionTest, WaitsWhileItsVictimsTerminate) {
   EXPECT_EQ(h.boundTo("high"), "n");
 }
 
-// As after a crash: some victims were deleted, the others were not, and nobody but us will do it.
-TEST_F(PreemptionTest, WhatAPredecessorBeganIsFinishedOnceItsVictimsAreGone) {
+// The previous leader crashed after deleting only some of the victims. The new leader must evict
+// the rest.
+TEST_F(PreemptionTest, AnInterruptedPreemptionResumesOnceItsFirstVictimsAreGone) {
   h.add(node("n"));
   h.add(running("first", "n", "2"));
   leaving("first");
@@ -231,7 +232,7 @@ TEST_F(PreemptionTest, WhatAPredecessorBeganIsFinishedOnceItsVictimsAreGone) {
   expectVictims({"second"});
 }
 
-TEST_F(PreemptionTest, BudgetsSteerTheChoiceAndNeverForbid) {
+TEST_F(PreemptionTest, ABudgetIsViolatedOnlyIfThereIsNoOtherVictim) {
   kubeapi::PodDisruptionBudget budget;
   budget.meta.ns = "default";
   budget.meta.name = "b";
@@ -256,7 +257,7 @@ TEST_F(PreemptionTest, BudgetsSteerTheChoiceAndNeverForbid) {
   expectVictims({"plain", "guarded"});
 }
 
-TEST(PreemptionWithoutBudgets, EvictsNobody) {
+TEST(PreemptionWithoutBudgets, EvictsNoPod) {
   HarnessOptions given = options();
   SchedulerHarness h(given);
   scheduling::SchedulerOptions plain;
@@ -274,7 +275,7 @@ TEST(PreemptionWithoutBudgets, EvictsNobody) {
   EXPECT_THAT(h.evictor.nominations, IsEmpty());
 }
 
-TEST_F(PreemptionTest, AFailedNominationTouchesNobodyAndBacksOff) {
+TEST_F(PreemptionTest, AFailedNominationEvictsNoPodAndBacksOff) {
   h.add(node("n"));
   h.add(running("low", "n", "3"));
   h.add(wanting("high", "2", 100));
@@ -290,7 +291,7 @@ TEST_F(PreemptionTest, AFailedNominationTouchesNobodyAndBacksOff) {
   EXPECT_EQ(h.evictor.nominations.size(), 2U);
 }
 
-TEST_F(PreemptionTest, AFailedEvictionGivesTheNominationBack) {
+TEST_F(PreemptionTest, AFailedEvictionClearsTheNomination) {
   h.add(node("n"));
   h.add(running("low1", "n", "2"));
   h.add(running("low2", "n", "2"));
@@ -308,7 +309,7 @@ TEST_F(PreemptionTest, AFailedEvictionGivesTheNominationBack) {
   EXPECT_EQ(h.scheduler->queueCounts().backoff, 1U);
 }
 
-TEST_F(PreemptionTest, AVictimThatIsAnotherPodByNowCountsAsGone) {
+TEST_F(PreemptionTest, AVictimThatIsAlreadyGoneGetsNoPreemptedEvent) {
   h.add(node("n"));
   h.add(running("low", "n", "3"));
   h.add(wanting("high", "2", 100));
@@ -321,7 +322,7 @@ TEST_F(PreemptionTest, AVictimThatIsAnotherPodByNowCountsAsGone) {
   EXPECT_EQ(h.boundTo("high"), "n");
 }
 
-TEST_F(PreemptionTest, AFullQueueToTheServerLosesNothing) {
+TEST_F(PreemptionTest, PreemptionIsRetriedIfTheApiCallQueueIsFull) {
   h.add(node("n"));
   h.add(running("low", "n", "3"));
   h.add(wanting("high", "2", 100));
@@ -342,7 +343,7 @@ TEST_F(PreemptionTest, AFullQueueToTheServerLosesNothing) {
   expectVictims({"low"});
 }
 
-TEST_F(PreemptionTest, ADecisionThatIsNotSentYetIsTakenBackInMemory) {
+TEST_F(PreemptionTest, AVictimWhoseBindIsStillQueuedIsCancelledInsteadOfDeleted) {
   h.add(node("n"));
   h.add(wanting("low", "3", 0));
   h.settle();
@@ -363,7 +364,7 @@ TEST_F(PreemptionTest, ADecisionThatIsNotSentYetIsTakenBackInMemory) {
   h.confirmAll();
 }
 
-TEST_F(PreemptionTest, ADecisionThatIsUnderWayIsDeleted) {
+TEST_F(PreemptionTest, AVictimWhoseBindIsInFlightIsDeleted) {
   h.add(node("n"));
   h.add(wanting("low", "3", 0));
   h.settle();
@@ -373,7 +374,7 @@ TEST_F(PreemptionTest, ADecisionThatIsUnderWayIsDeleted) {
   expectVictims({"low"});
 }
 
-TEST_F(PreemptionTest, APodThatIsLeavingAnywayIsNotDeletedAgain) {
+TEST_F(PreemptionTest, ATerminatingVictimIsNotDeletedAgain) {
   h.add(node("n"));
   h.add(running("low", "n", "3").terminating());
   h.add(wanting("high", "2", 100));
@@ -386,7 +387,7 @@ TEST_F(PreemptionTest, APodThatIsLeavingAnywayIsNotDeletedAgain) {
   EXPECT_EQ(h.boundTo("high"), "n");
 }
 
-TEST_F(PreemptionTest, TheConditionIsNotWrittenTwice) {
+TEST_F(PreemptionTest, DisruptionTargetIsNotWrittenIfItIsAlreadySet) {
   h.add(node("n"));
   h.add(running("low", "n", "3")
             .condition("DisruptionTarget", "True", "PreemptionByScheduler",
@@ -398,7 +399,7 @@ TEST_F(PreemptionTest, TheConditionIsNotWrittenTwice) {
   EXPECT_FALSE(h.evictor.evictions[0].mark.has_value());
 }
 
-TEST_F(PreemptionTest, HostPortsAreMadeFreeToo) {
+TEST_F(PreemptionTest, APodIsEvictedToFreeItsHostPort) {
   h.add(node("n"));
   h.add(running("low", "n", "1").hostPort(80));
   h.add(wanting("high", "1", 100).hostPort(80));
@@ -411,7 +412,7 @@ TEST_F(PreemptionTest, HostPortsAreMadeFreeToo) {
   EXPECT_EQ(h.boundTo("high"), "n");
 }
 
-TEST_F(PreemptionTest, AnUpdateWhileItIsHeldIsNotForgotten) {
+TEST_F(PreemptionTest, AnUpdateOfThePreemptorDuringEvictionsIsNotLost) {
   h.add(node("n"));
   h.add(running("low", "n", "3"));
   h.add(wanting("high", "2", 100));
@@ -425,7 +426,7 @@ TEST_F(PreemptionTest, AnUpdateWhileItIsHeldIsNotForgotten) {
   EXPECT_EQ(h.boundTo("high"), "n") << "it fits as it is now";
 }
 
-TEST_F(PreemptionTest, BudgetsThatCanNoLongerBeReadProtectAll) {
+TEST_F(PreemptionTest, NoPodIsEvictedWhileBudgetsCannotBeRead) {
   h.add(node("n"));
   h.add(running("low", "n", "3"));
   h.scheduler->handle(scheduling::ResourceAccess<kubeapi::PodDisruptionBudget>{"forbidden"});
@@ -440,7 +441,7 @@ TEST_F(PreemptionTest, BudgetsThatCanNoLongerBeReadProtectAll) {
   expectVictims({"low"});
 }
 
-TEST_F(PreemptionTest, AnInspectionTellsEveryCandidateAndEvictsNobody) {
+TEST_F(PreemptionTest, AnInspectionListsEveryCandidateAndEvictsNoPod) {
   h.add(node("a"));
   h.add(node("b"));
   h.add(running("low", "a", "4"));

@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 
 const base::SteadyTime kStart{1h};
 
-TEST(RefusedEvictions, BarFromTheSecondFailureOnForAGrowingTime) {
+TEST(RefusedEvictions, BlockAVictimForAGrowingTimeFromTheSecondFailure) {
   RefusedEvictions refused;
   base::SteadyTime now = kStart;
   refused.refused("a", now);
@@ -28,7 +28,7 @@ TEST(RefusedEvictions, BarFromTheSecondFailureOnForAGrowingTime) {
   EXPECT_FALSE(refused.barred("a", now));
 }
 
-TEST(RefusedEvictions, RememberABoundedNumber) {
+TEST(RefusedEvictions, KeepALimitedNumberOfEntries) {
   RefusedEvictions refused;
   refused.refused("barred", kStart);
   refused.refused("barred", kStart);

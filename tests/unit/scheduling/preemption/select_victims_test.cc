@@ -1,6 +1,6 @@
-// Victims on one node. The cases are those of kube-scheduler's
-// plugins/defaultpreemption/default_preemption_test.go (TestDryRunPreemption), v1.36.3, expressed
-// anew, and properties over random nodes.
+// Tests the selection of victims on one node, with properties over random nodes and with cases
+// adapted from TestDryRunPreemption in plugins/defaultpreemption/default_preemption_test.go of
+// kube-scheduler v1.36.3.
 #include "scheduling/algorithm/preemption/select_victims.h"
 
 #include <gmock/gmock.h>
@@ -26,7 +26,7 @@ using ::testing::IsEmpty;
 
 base::WallTime at(int second) { return base::WallTime(std::chrono::seconds(second)); }
 
-// A node with one resource, on which every test pod takes the first digit group of its image.
+// A node with a single resource. A test pod's image name is the amount that it uses.
 class OneResource final : public scheduling::WhatIf {
  public:
   OneResource(int size, int wanted, const std::vector<PodPtr>& pods)
@@ -210,7 +210,7 @@ std::vector<Case> budgetCases() {
 
 class SelectVictims : public ::testing::TestWithParam<Case> {};
 
-TEST_P(SelectVictims, AsKubeSchedulerDoes) {
+TEST_P(SelectVictims, MatchesKubeScheduler) {
   const Case& c = GetParam();
   DisruptionBudgets budgets;
   for (const auto& each : c.budgets) budgets.set(each);
@@ -226,8 +226,9 @@ TEST_P(SelectVictims, AsKubeSchedulerDoes) {
 INSTANTIATE_TEST_SUITE_P(Resources, SelectVictims, ::testing::ValuesIn(resourceCases()));
 INSTANTIATE_TEST_SUITE_P(Budgets, SelectVictims, ::testing::ValuesIn(budgetCases()));
 
-// Random nodes: whoever was chosen is needed, and the pod fits once they are gone.
-TEST(SelectVictimsProperty, NobodyCouldBePutBack) {
+// On random nodes, the pod must fit once the victims are gone, and must not fit if any victim
+// stays.
+TEST(SelectVictimsProperty, EveryVictimIsNecessary) {
   base::Rng rng(7);
   int found = 0;
   for (int round = 0; round < 2000; ++round) {
@@ -297,8 +298,9 @@ TEST(DisruptionBudgetsTest, OtherNamespacesDoNotCount) {
   EXPECT_THAT(protecting(budgets, *makePod("p").ns("far").label("app", "foo").build()), IsEmpty());
 }
 
-// The first pod is under both budgets, and only "a" is exhausted by it.
-TEST(DisruptionBudgetsTest, Since137AnExhaustedBudgetSparesThoseAfterIt) {
+// Both budgets select the first pod. Its eviction violates "a", so since 1.37 it is not charged to
+// "b".
+TEST(DisruptionBudgetsTest, Since137AViolatedBudgetStopsTheChargingOfLaterBudgets) {
   DisruptionBudgets budgets;
   budgets.set(budget("b", "app=foo", 1));
   budgets.set(budget("a", "tier=front", 0));
@@ -313,7 +315,7 @@ TEST(DisruptionBudgetsTest, Since137AnExhaustedBudgetSparesThoseAfterIt) {
   }
 }
 
-TEST(DisruptionBudgetsTest, TooManyToLookAtProtectThePod) {
+TEST(DisruptionBudgetsTest, APodCountsAsProtectedIfThereAreTooManyBudgetsToCheck) {
   DisruptionBudgets budgets;
   for (std::size_t i = 0; i <= DisruptionBudgets::kMaxLookedAt; ++i) {
     budgets.set(budget("b" + std::to_string(i), "other notin (x)", 5));
@@ -322,7 +324,7 @@ TEST(DisruptionBudgetsTest, TooManyToLookAtProtectThePod) {
   EXPECT_TRUE(scheduling::BudgetLedger(budgets).overdraws(*any));
 }
 
-TEST(DisruptionBudgetsTest, ASelectorWithoutBoundsProtectsThePod) {
+TEST(DisruptionBudgetsTest, APodCountsAsProtectedIfASelectorIsTooLongToCheck) {
   DisruptionBudgets budgets;
   kubeapi::PodDisruptionBudget made = *budget("b", "app=bar", 5);
   for (std::size_t i = 0; i <= DisruptionBudgets::kMaxSelectorLength; ++i) {

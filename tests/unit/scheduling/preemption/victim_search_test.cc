@@ -1,5 +1,5 @@
-// The dry run on the real cache, over random clusters: it leaves no trace, never names a pod of the
-// same or a higher priority, and names nobody in vain.
+// Runs the preemption dry run on the real cache of random clusters. It must leave the cache
+// unchanged, and must select only necessary victims with a lower priority.
 #include "scheduling/algorithm/preemption/victim_search.h"
 
 #include <fmt/format.h>
@@ -25,7 +25,7 @@ using scheduling::NodeFilterResult;
 using scheduling::ProfileRunner;
 using scheduling::VictimSearch;
 
-// What a search reads, without a scheduler.
+// Provides the state that a victim search reads, without a scheduler.
 class Bench {
  public:
   Bench() {
@@ -67,7 +67,7 @@ class Bench {
     return text;
   }
 
-  // Everything that decisions can see, as text.
+  // Returns all state that decisions depend on, as text.
   [[nodiscard]] std::string trace() const {
     std::string text;
     const auto& state = cache.state();
@@ -111,7 +111,7 @@ PodBuilder randomPod(base::Rng& rng, const std::string& name) {
   return pod;
 }
 
-TEST(VictimSearchProperty, LeavesNoTraceAndNamesNobodyInVain) {
+TEST(VictimSearchProperty, LeavesTheCacheUnchangedAndSelectsOnlyNecessaryVictims) {
   base::Rng rng(11);
   int found = 0;
   for (int round = 0; round < 300; ++round) {
@@ -166,8 +166,7 @@ TEST(VictimSearchProperty, LeavesNoTraceAndNamesNobodyInVain) {
   EXPECT_GT(found, 50) << "the property was hardly tried";
 }
 
-// Where no pod can help there is no candidate; where some set of pods can, one is found.
-TEST(VictimSearchProperty, FindsACandidateExactlyWhenEvictingAllWouldHelp) {
+TEST(VictimSearchProperty, FindsACandidateExactlyIfEvictingAllLowerPrioritiesWouldHelp) {
   base::Rng rng(12);
   int possible = 0;
   for (int round = 0; round < 300; ++round) {
@@ -212,8 +211,9 @@ void addRandomNode(Bench& bench, base::Rng& rng, const std::string& name) {
         randomPodWithRareFields(rng, fmt::format("{}-nominee-{}", name, i)).nominated(name));
 }
 
-// A host port that no other pod uses changes no result, but it forces the search to use trials.
-TEST(VictimSearchProperty, ArithmeticFindsWhatTrialsOnTheCacheFind) {
+// A host port that no other pod uses changes no result. But it forces the search to remove pods
+// from the cache tentatively (trials), instead of only subtracting their requests.
+TEST(VictimSearchProperty, SubtractingRequestsFindsTheSameVictimsAsTrials) {
   base::Rng rng(13);
   int found_by_arithmetic = 0;
   for (int round = 0; round < 2000; ++round) {
@@ -238,7 +238,7 @@ TEST(VictimSearchProperty, ArithmeticFindsWhatTrialsOnTheCacheFind) {
   EXPECT_GT(found_by_arithmetic, 300);
 }
 
-TEST(VictimSearch, MakesRoomBesidePromisedPods) {
+TEST(VictimSearch, AlsoFreesCapacityForNominatedPods) {
   Bench bench;
   bench.cache.setNode(makeNode("n").cpu("4").memory("8Gi"));
   bench.cache.setPlaced(makePod("a").node("n").cpu("2").priority(0));
@@ -251,7 +251,7 @@ TEST(VictimSearch, MakesRoomBesidePromisedPods) {
   EXPECT_FALSE(bench.search(pod, 1).has_value());
 }
 
-TEST(VictimSearch, StopsAtEnoughCandidatesButLooksOnForAPeacefulOne) {
+TEST(VictimSearch, ContinuesPastEnoughCandidatesUntilOneViolatesNoBudget) {
   Bench bench;
   for (int n = 0; n < 300; ++n) {
     const std::string name = "n" + std::to_string(n);

@@ -1,12 +1,12 @@
-// Preemption and volumes: who holds an exclusive claim or the node's last attachment can be evicted
-// for it; a pod whose volumes are still being bound goes back to the queue in memory.
+// Tests preemption for volumes. A pod can be evicted for its ReadWriteOncePod claim or its volume
+// attachment. A victim whose volumes are still being bound is requeued instead of deleted.
 #include "testing/builders/storage_builder.h"
 #include "unit/scheduling/preemption/preemption_fixture.h"
 
 namespace stowage::testing {
 namespace {
 
-TEST_F(PreemptionTest, TheHolderOfAnExclusiveClaimIsEvictedWhereverItIs) {
+TEST_F(PreemptionTest, TheUserOfAReadWriteOncePodClaimIsEvictedOnAnyNode) {
   h.add(node("a"));
   h.add(node("b"));
   h.see(makeVolume("pv"));
@@ -24,8 +24,8 @@ TEST_F(PreemptionTest, TheHolderOfAnExclusiveClaimIsEvictedWhereverItIs) {
   EXPECT_EQ(h.boundTo("high"), "b");
 }
 
-// kube-scheduler takes the claim for free once one of its users has left.
-TEST_F(PreemptionTest, AnExclusiveClaimOfTwoUsersIsNotFreedByEvictingOne) {
+// kube-scheduler considers the claim free once one of its users is removed.
+TEST_F(PreemptionTest, AReadWriteOncePodClaimWithTwoUsersIsNotFreedByEvictingOne) {
   h.add(node("a"));
   h.add(node("b"));
   h.see(makeVolume("pv"));
@@ -37,8 +37,8 @@ TEST_F(PreemptionTest, AnExclusiveClaimOfTwoUsersIsNotFreedByEvictingOne) {
   EXPECT_THAT(h.evictor.nominations, IsEmpty());
 }
 
-// kube-scheduler compares names of claims without their namespaces here.
-TEST_F(PreemptionTest, AClaimOfThatNameInAnotherNamespaceIsNotTheClaim) {
+// kube-scheduler compares claim names without their namespaces here.
+TEST_F(PreemptionTest, AUserOfASameNamedClaimInAnotherNamespaceIsNotEvicted) {
   h.add(node("a").label("disk", "ssd"));
   h.add(node("b"));
   h.see(makeVolume("pv"));
@@ -50,7 +50,7 @@ TEST_F(PreemptionTest, AClaimOfThatNameInAnotherNamespaceIsNotTheClaim) {
   EXPECT_THAT(h.evictor.nominations, IsEmpty());
 }
 
-TEST_F(PreemptionTest, TheLastAttachmentOfANodeIsFreed) {
+TEST_F(PreemptionTest, APodIsEvictedIfTheNodeIsAtItsVolumeLimit) {
   h.add(node("n"));
   h.see(makeCsiNode("n").driver("csi.example.test", 1));
   for (const char* name : {"one", "two"}) {
@@ -65,7 +65,7 @@ TEST_F(PreemptionTest, TheLastAttachmentOfANodeIsFreed) {
   expectVictims({"low"});
 }
 
-TEST_F(PreemptionTest, AVolumeThatIsElsewhereEvictsNobody) {
+TEST_F(PreemptionTest, NoPodIsEvictedIfTheNodeCannotReachTheVolume) {
   h.add(node("n"));
   h.see(makeVolume("pv").usableFrom("zone", {"far"}));
   h.see(makeClaim("data").boundTo("pv"));
@@ -75,7 +75,7 @@ TEST_F(PreemptionTest, AVolumeThatIsElsewhereEvictsNobody) {
   EXPECT_THAT(h.evictor.nominations, IsEmpty());
 }
 
-TEST_F(PreemptionTest, APodWhoseVolumesAreBeingBoundIsTakenBackInMemory) {
+TEST_F(PreemptionTest, AVictimWhoseVolumesAreBeingBoundIsRequeuedInsteadOfDeleted) {
   h.add(node("n"));
   h.see(makeClass("made").waits());
   h.see(makeClaim("data").cls("made"));

@@ -1,10 +1,10 @@
-// When who could preempt is tried again: what has changed must have made a difference.
+// Tests which changes requeue a pod that could preempt, and which do not.
 #include "unit/scheduling/preemption/preemption_fixture.h"
 
 namespace stowage::testing {
 namespace {
 
-TEST_F(PreemptionTest, APromisedNodeThatGoesWakesWhoWaitedForIt) {
+TEST_F(PreemptionTest, APodIsRetriedWhenItsNominatedNodeIsDeleted) {
   h.add(node("n"));
   h.add(node("m"));
   h.add(running("low", "n", "3"));
@@ -20,7 +20,7 @@ TEST_F(PreemptionTest, APromisedNodeThatGoesWakesWhoWaitedForIt) {
   EXPECT_EQ(h.evictor.nominations.back().nominated_node, "m");
 }
 
-TEST_F(PreemptionTest, APromisedNodeThatGoesBeforeAnEvictionIsAnsweredWakesAsWell) {
+TEST_F(PreemptionTest, APodIsRetriedIfItsNominatedNodeIsDeletedDuringAnEviction) {
   h.add(node("n"));
   h.add(node("m"));
   h.add(running("low", "n", "3"));
@@ -34,8 +34,9 @@ TEST_F(PreemptionTest, APromisedNodeThatGoesBeforeAnEvictionIsAnsweredWakesAsWel
   EXPECT_EQ(h.evictor.nominations.back().nominated_node, "m");
 }
 
-// It still does not fit, but there is enough now that it may evict.
-TEST_F(PreemptionTest, AMoreImportantPodThatLeavesWakesWhoCanPreempt) {
+// The pending pod still does not fit, but evicting the remaining pod would now free enough
+// capacity.
+TEST_F(PreemptionTest, APodIsRetriedWhenADeletionMakesPreemptionPossible) {
   h.add(node("n"));
   h.add(running("top", "n", "2", 200));
   h.add(running("low", "n", "2"));
@@ -48,8 +49,8 @@ TEST_F(PreemptionTest, AMoreImportantPodThatLeavesWakesWhoCanPreempt) {
   EXPECT_EQ(h.evictor.nominations.size(), 1U);
 }
 
-// Else each pod that ends would cost a search for all that wait.
-TEST_F(PreemptionTest, APodThatLeavesWakesNobodyWhoStillCannotPreempt) {
+// Otherwise every pod deletion would cost a victim search for every pending pod.
+TEST_F(PreemptionTest, APodIsNotRetriedIfADeletionLeavesPreemptionImpossible) {
   h.add(node("n"));
   h.add(running("low", "n", "1"));
   h.add(running("one", "n", "1", 100));

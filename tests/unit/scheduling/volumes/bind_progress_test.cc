@@ -1,4 +1,5 @@
-// How far binding has come, in the order and words of kube-scheduler's checkBindings.
+// Tests the progress of volume binding. The order of the checks and the messages follow
+// kube-scheduler's checkBindings.
 #include "scheduling/volumes/bind_progress.h"
 
 #include <gtest/gtest.h>
@@ -34,7 +35,7 @@ VolumeBuilder claimedVolume() {
   return makeVolume("pv").version("10").claimedBy("default", "data", "uid-data");
 }
 
-TEST(BindProgress, OfAVolumeThatWasChosen) {
+TEST(BindProgress, IsPendingBoundOrFailedForAnExistingVolume) {
   EXPECT_EQ(Look(claimedVolume(), makeClaim("data")).at(kStatic).state, State::kPending);
   EXPECT_EQ(Look(claimedVolume(), makeClaim("data").boundTo("pv")).at(kStatic).state,
             State::kBound);
@@ -51,7 +52,7 @@ TEST(BindProgress, OfAVolumeThatWasChosen) {
             "pv \"pv\" node affinity doesn't match node \"n\": no matching NodeSelectorTerms");
 }
 
-TEST(BindProgress, OfAVolumeThatIsBeingMade) {
+TEST(BindProgress, IsPendingBoundOrFailedForAProvisionedVolume) {
   const auto claim = [] { return makeClaim("data").version("10").selectedNode("n"); };
   EXPECT_EQ(Look(claim()).at(kMade).state, State::kPending);
   EXPECT_EQ(Look(makeClaim("data").version("9")).at(kMade).state, State::kPending);
@@ -69,7 +70,7 @@ TEST(BindProgress, OfAVolumeThatIsBeingMade) {
             State::kFailed);
 }
 
-TEST(BindProgress, AssumptionsAreNotBelieved) {
+TEST(BindProgress, IgnoresBindingsThatAreOnlyAssumed) {
   StorageState state;
   state.apply(seen(makeVolume("pv").version("10")));
   state.apply(seen(makeClaim("data")));
@@ -80,7 +81,7 @@ TEST(BindProgress, AssumptionsAreNotBelieved) {
   EXPECT_EQ(progress.why, "ClaimRef got reset for pv \"pv\"");
 }
 
-TEST(BindProgress, VersionsAreNumbersOfAnyLength) {
+TEST(BindProgress, ResourceVersionsCompareAsNumbersOfAnyLength) {
   EXPECT_TRUE(scheduling::olderVersion("9", "10"));
   EXPECT_FALSE(scheduling::olderVersion("10", "9"));
   EXPECT_FALSE(scheduling::olderVersion("10", "10"));

@@ -1,4 +1,5 @@
-// In-tree volumes as CSI drivers see them. Expected values: csi-translation-lib's rules, v0.36.3.
+// Tests the translation of in-tree volumes to CSI. The expected values follow the rules of
+// csi-translation-lib v0.36.3.
 #include "scheduling/volumes/csi_migration.h"
 
 #include <gmock/gmock.h>
@@ -27,7 +28,7 @@ base::Result<CsiVolume> translated(const VolumeBuilder& builder) {
   return csiVolumeOf(*plugin, *volume);
 }
 
-TEST(CsiMigration, HandlesOfVolumes) {
+TEST(CsiMigration, TranslatesInTreeVolumesToADriverAndHandle) {
   struct Row {
     const char* name;
     VolumeBuilder volume;
@@ -68,7 +69,7 @@ TEST(CsiMigration, HandlesOfVolumes) {
   }
 }
 
-TEST(CsiMigration, WhatCannotBeTranslatedSaysWhy) {
+TEST(CsiMigration, FailsForAVolumeThatCannotBeTranslated) {
   EXPECT_FALSE(translated(makeVolume("pv").source(kAws, "aws://zone/disk-1")).has_value());
   EXPECT_FALSE(translated(makeVolume("pv").source(kAws, "aws://zone")).has_value());
   EXPECT_FALSE(translated(makeVolume("pv").source(kGce, "d").label(kZone, "us-east1-b__eu-west1-c"))
@@ -119,7 +120,7 @@ TEST(CsiMigration, AzureZonesAreNotTranslated) {
   EXPECT_EQ(csiAffinityOf(*migratedPlugin(volume->source), *volume), volume->node_affinity);
 }
 
-TEST(CsiMigration, ANodeSaysWhichPluginsAreHandedOver) {
+TEST(CsiMigration, TheCsiNodeListsWhichPluginsAreMigrated) {
   const auto& aws = *scheduling::migratedProvisioner("kubernetes.io/aws-ebs");
   EXPECT_FALSE(scheduling::migratedOn(aws, nullptr));
   EXPECT_FALSE(scheduling::migratedOn(aws, makeCsiNode("n").build().get()));

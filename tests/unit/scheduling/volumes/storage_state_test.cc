@@ -1,4 +1,4 @@
-// Storage objects, their indexes, and what is assumed about them.
+// Tests the cache of storage objects, its indexes and its assumed bindings.
 #include "scheduling/volumes/storage_state.h"
 
 #include <gmock/gmock.h>
@@ -58,7 +58,7 @@ TEST(StorageState, AnAssumedVolumeIsClaimedUntilItsNextVersion) {
   EXPECT_TRUE(state.consistent());
 }
 
-TEST(StorageState, OnlyTheLastPodThatAssumedCanTakeItBack) {
+TEST(StorageState, OnlyTheLastPodThatAssumedAVolumeCanRevertIt) {
   StorageState state;
   state.apply(seen(makeVolume("pv").cls("fast")));
   state.assumeClaimed("pv", kReference, "first");
@@ -70,7 +70,7 @@ TEST(StorageState, OnlyTheLastPodThatAssumedCanTakeItBack) {
   EXPECT_TRUE(state.consistent());
 }
 
-TEST(StorageState, AnAssumedNodeIsTheClaimsSelectedOne) {
+TEST(StorageState, AnAssumedNodeCountsAsTheClaimsSelectedNode) {
   StorageState state;
   state.apply(seen(makeClaim("data")));
   EXPECT_EQ(state.claim(kData)->selectedNode(), nullptr);
@@ -82,7 +82,7 @@ TEST(StorageState, AnAssumedNodeIsTheClaimsSelectedOne) {
   EXPECT_EQ(*state.claim(kData)->selectedNode(), base::Symbol("n2"));
 }
 
-TEST(StorageState, StampsTellEveryChange) {
+TEST(StorageState, EveryChangeUpdatesTheStamp) {
   StorageState state;
   const auto stampOf = [&] { return state.claim(kData)->stamp; };
   state.apply(seen(makeClaim("data")));
@@ -104,7 +104,7 @@ TEST(StorageState, StampsTellEveryChange) {
   EXPECT_EQ(state.classStamp("fast"), 0U) << "nothing is left to know of the class";
 }
 
-TEST(StorageState, KnowsWhoNamesAVolumeAndWhereItIsAttached) {
+TEST(StorageState, IndexesTheClaimsAndAttachmentsOfAVolume) {
   StorageState state;
   state.apply(seen(makeClaim("data").boundTo("pv")));
   state.apply(seen(makeClaim("other").asksFor("pv")));
@@ -119,7 +119,7 @@ TEST(StorageState, KnowsWhoNamesAVolumeAndWhereItIsAttached) {
   EXPECT_TRUE(state.consistent());
 }
 
-TEST(StorageState, TellsWhatItKnewBeforeAnEvent) {
+TEST(StorageState, ApplyReturnsThePreviousVersionOfTheObject) {
   StorageState state;
   const kubeapi::StorageClassPtr first = makeClass("fast");
   state.apply(seen(first));
@@ -129,7 +129,7 @@ TEST(StorageState, TellsWhatItKnewBeforeAnEvent) {
   EXPECT_TRUE(change.after->wait_for_first_consumer);
 }
 
-TEST(StorageState, AnOutageIsToldOnce) {
+TEST(StorageState, OnlyTheStartAndEndOfAnOutageCountAsChanges) {
   using scheduling::StorageKind;
   StorageState state;
   EXPECT_TRUE(state.apply(scheduling::StorageOutage{StorageKind::kCsiNodes, "forbidden"}));
@@ -139,8 +139,7 @@ TEST(StorageState, AnOutageIsToldOnce) {
   EXPECT_TRUE(state.apply(scheduling::StorageOutage{StorageKind::kCsiNodes, ""}));
 }
 
-// Any order of events and assumptions leaves the indexes as a fresh state would build them.
-TEST(StorageState, RandomHistoriesKeepTheIndexesEqualToARebuild) {
+TEST(StorageState, IndexesEqualRebuiltOnesAfterRandomChanges) {
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     base::Rng rng(seed);
     StorageState state;

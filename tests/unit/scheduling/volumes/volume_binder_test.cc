@@ -1,4 +1,4 @@
-// From the decision to the binding for pods whose volumes have to be bound first.
+// Tests the steps between the decision and the bind, for pods whose volumes must be bound first.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -32,7 +32,7 @@ struct Bench : SchedulerHarness {
     for (const ObjectWrite& write : volumes.writes) names.push_back(write.name.str());
     return names;
   }
-  // A pod that waits for static volume pv.
+  // Schedules a pod that then waits for the binding of the existing volume "pv".
   void podWithStaticVolume() {
     see(makeVolume("pv").cls("local"));
     see(makeClaim("data").cls("local"));
@@ -50,7 +50,7 @@ VolumeBuilder boundVolume(std::string_view version) {
   return makeVolume("pv").cls("local").version(version).claimedBy("default", "data", "uid-data");
 }
 
-TEST(VolumeBinder, AVolumeIsClaimedThenAwaitedThenThePodIsBound) {
+TEST(VolumeBinder, ThePodIsBoundOnceItsVolumeIsClaimedAndTheClaimIsBound) {
   Bench h;
   h.podWithStaticVolume();
   ASSERT_EQ(h.volumes.writes.size(), 1U);
@@ -73,7 +73,7 @@ TEST(VolumeBinder, AVolumeIsClaimedThenAwaitedThenThePodIsBound) {
   EXPECT_EQ(h.scheduler->assumedPods(), 0U);
 }
 
-TEST(VolumeBinder, ACordonDoesNotHideThatTheNodeHasFilledUp) {
+TEST(VolumeBinder, ANodeCordonedDuringTheWaitGetsThePodOnlyIfItStillFits) {
   for (const bool fills : {false, true}) {
     Bench h;
     h.see(makeVolume("pv").cls("local"));
@@ -90,7 +90,7 @@ TEST(VolumeBinder, ACordonDoesNotHideThatTheNodeHasFilledUp) {
   }
 }
 
-TEST(VolumeBinder, WhereNoVolumeCouldBeMadeIsTriedLast) {
+TEST(VolumeBinder, ANodeWhereProvisioningFailedIsTriedLast) {
   Bench h;
   h.add(makeNode("n2").cpu("4").memory("8Gi"));
   h.podWithVolumeToMake();
@@ -106,8 +106,8 @@ TEST(VolumeBinder, WhereNoVolumeCouldBeMadeIsTriedLast) {
             base::Symbol(other));
 }
 
-// A finalizer may keep it for long.
-TEST(VolumeBinder, APodThatIsDeletedHoldsNoNodeForVolumesAnyMore) {
+// A finalizer can keep a terminating pod for a long time.
+TEST(VolumeBinder, ATerminatingPodStopsWaitingForVolumesAndFreesItsNode) {
   Bench h;
   h.podWithVolumeToMake();
   h.answer(0, "2");
@@ -118,7 +118,7 @@ TEST(VolumeBinder, APodThatIsDeletedHoldsNoNodeForVolumesAnyMore) {
   EXPECT_EQ(h.scheduler->assumedPods(), 0U);
 }
 
-// No other event would move the pod.
+// No further event follows, so a timer must retry the bind.
 TEST(VolumeBinder, APodIsBoundAlthoughTheBinderThrewAnExceptionFirst) {
   Bench h;
   h.podWithStaticVolume();
@@ -134,7 +134,7 @@ TEST(VolumeBinder, APodIsBoundAlthoughTheBinderThrewAnExceptionFirst) {
   EXPECT_EQ(h.boundTo("p"), "n1");
 }
 
-TEST(VolumeBinder, EventsThatOvertakeTheAnswerCountAfterIt) {
+TEST(VolumeBinder, WatchEventsThatPrecedeTheWriteResponseTakeEffectAfterIt) {
   Bench h;
   h.podWithStaticVolume();
   h.see(boundVolume("2"));
@@ -144,7 +144,7 @@ TEST(VolumeBinder, EventsThatOvertakeTheAnswerCountAfterIt) {
   EXPECT_EQ(h.boundTo("p"), "n1");
 }
 
-TEST(VolumeBinder, AClaimToProvisionGetsItsNode) {
+TEST(VolumeBinder, AClaimToProvisionIsAnnotatedWithTheSelectedNode) {
   Bench h;
   h.podWithVolumeToMake();
   ASSERT_EQ(h.volumes.writes.size(), 1U);
@@ -157,7 +157,7 @@ TEST(VolumeBinder, AClaimToProvisionGetsItsNode) {
   EXPECT_EQ(h.boundTo("p"), "n1");
 }
 
-TEST(VolumeBinder, WritesGoOutOneAfterTheOtherVolumesFirst) {
+TEST(VolumeBinder, WritesAreSequentialAndVolumesPrecedeClaims) {
   Bench h;
   h.see(makeVolume("pv").cls("local"));
   h.see(makeClaim("data").cls("local"));
@@ -213,7 +213,7 @@ TEST(VolumeBinder, AConflictFreesTheVolumeAndThePodTriesAgain) {
   EXPECT_EQ(h.volumes.writes[1].resource_version, "7");
 }
 
-TEST(VolumeBinder, WhatWasWrittenStandsWhenALaterWriteFails) {
+TEST(VolumeBinder, AWrittenVolumeStaysClaimedWhenALaterWriteFails) {
   Bench h;
   h.see(makeVolume("pv").cls("local"));
   h.see(makeClaim("data").cls("local"));
@@ -233,7 +233,7 @@ TEST(VolumeBinder, WhatWasWrittenStandsWhenALaterWriteFails) {
   EXPECT_THAT(h.written(), ElementsAre("pv", "new", "new")) << "it goes on from there";
 }
 
-TEST(VolumeBinder, FailuresOfProvisioningAreTold) {
+TEST(VolumeBinder, ProvisioningFailuresAreReportedInThePodsCondition) {
   struct Row {
     const char* name;
     std::function<void(Bench&)> event;
@@ -268,7 +268,7 @@ TEST(VolumeBinder, FailuresOfProvisioningAreTold) {
   }
 }
 
-TEST(VolumeBinder, TheTimeoutIsTheProfiles) {
+TEST(VolumeBinder, UsesTheProfilesBindTimeout) {
   HarnessOptions options;
   options.profile.args.edit<scheduling::VolumeBindingArgs>().bind_timeout_seconds = 5;
   Bench h(options);
@@ -281,7 +281,7 @@ TEST(VolumeBinder, TheTimeoutIsTheProfiles) {
   EXPECT_THAT(h.notes("FailedScheduling"), ElementsAre(HasSubstr("deadline exceeded")));
 }
 
-TEST(VolumeBinder, APodThatGoesIsForgottenWithItsAssumptions) {
+TEST(VolumeBinder, ADeletedPodReleasesItsAssumedVolumes) {
   Bench h;
   h.podWithStaticVolume();
   h.remove(makePod("p").claim("data"));
@@ -290,12 +290,12 @@ TEST(VolumeBinder, APodThatGoesIsForgottenWithItsAssumptions) {
   h.add(makePod("q").claim("rival"));
   h.settle();
   EXPECT_THAT(h.written(), ElementsAre("pv", "pv")) << "nobody has heard of the first write yet";
-  h.answer(0, "2");  // for a pod that is gone
+  h.answer(0, "2");  // the response for the deleted pod
   h.refuse(1, "conflict");
   EXPECT_EQ(h.scheduler->assumedPods(), 0U);
 }
 
-TEST(VolumeBinder, AnotherSchedulersBindEndsTheWait) {
+TEST(VolumeBinder, ABindByAnotherSchedulerEndsTheWaitForVolumes) {
   Bench h;
   h.podWithVolumeToMake();
   h.answer(0, "2");
@@ -307,8 +307,8 @@ TEST(VolumeBinder, AnotherSchedulersBindEndsTheWait) {
   EXPECT_EQ(h.scheduler->nextTimer() > h.clock.now() + 20s, true);
 }
 
-TEST(VolumeBinder, ANewProcessGoesOnWhereTheLastOneWasKilled) {
-  Bench h;  // sees what its predecessor wrote
+TEST(VolumeBinder, ARestartedSchedulerResumesAnInterruptedBinding) {
+  Bench h;  // the objects below show the previous scheduler's writes
   h.see(boundVolume("2"));
   h.see(makeClaim("data").cls("local"));
   h.see(makeClaim("new").cls("made").version("2").selectedNode("n1"));
@@ -322,7 +322,7 @@ TEST(VolumeBinder, ANewProcessGoesOnWhereTheLastOneWasKilled) {
   EXPECT_EQ(h.boundTo("p"), "n1") << "the node that was selected then";
 }
 
-TEST(VolumeBinder, AnAdminsReferenceIsCompletedAndNotMarked) {
+TEST(VolumeBinder, APreboundVolumeDoesNotGetTheBoundByControllerAnnotation) {
   Bench h;
   h.see(makeVolume("pv").cls("local").claimedBy("default", "data"));
   h.see(makeClaim("data").cls("local"));
@@ -332,7 +332,7 @@ TEST(VolumeBinder, AnAdminsReferenceIsCompletedAndNotMarked) {
   EXPECT_FALSE(std::get<scheduling::ClaimVolume>(h.volumes.writes[0].change).mark_by_controller);
 }
 
-TEST(VolumeBinder, FullWritersAreAskedAgain) {
+TEST(VolumeBinder, WritesAndBindsAreRetriedIfTheirQueueIsFull) {
   Bench h;
   h.volumes.full = true;
   h.podWithStaticVolume();
@@ -351,7 +351,7 @@ TEST(VolumeBinder, FullWritersAreAskedAgain) {
   EXPECT_EQ(h.boundTo("p"), "n1");
 }
 
-TEST(VolumeBinder, AFailedBindAfterwardsKeepsTheVolumes) {
+TEST(VolumeBinder, VolumesStayBoundIfThePodsBindFails) {
   Bench h;
   h.podWithStaticVolume();
   h.answer(0, "2");
@@ -365,7 +365,7 @@ TEST(VolumeBinder, AFailedBindAfterwardsKeepsTheVolumes) {
   EXPECT_EQ(h.volumes.writes.size(), 1U);
 }
 
-TEST(VolumeBinder, AProfileWithoutThePluginBindsNothing) {
+TEST(VolumeBinder, AProfileWithoutThePluginBindsNoVolumes) {
   HarnessOptions options;
   disable(options.profile, "VolumeBinding");
   disable(options.profile, "VolumeZone");

@@ -1,5 +1,6 @@
-// The four volume filters at work in a whole scheduler: verdicts, messages, and what wakes the pods
-// that they rejected. Texts and hints: kube-scheduler plugins/volume*, nodevolumelimits, v1.36.3.
+// Tests the four volume filters in a whole scheduler: their results, their messages, and the events
+// that requeue rejected pods. Messages and queueing hints follow plugins/volume* and
+// nodevolumelimits of kube-scheduler v1.36.3.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -78,7 +79,7 @@ TEST(VolumeRestrictions, OneNodeDoesNotMountADiskTwice) {
   }
 }
 
-TEST(VolumeRestrictions, AnExclusiveClaimServesOnePodOfTheWholeCluster) {
+TEST(VolumeRestrictions, AReadWriteOncePodClaimServesOnePodInTheWholeCluster) {
   SchedulerHarness h;
   h.add(makeNode("a").cpu("4").memory("8Gi"));
   h.add(makeNode("b").cpu("4").memory("8Gi"));
@@ -102,7 +103,7 @@ TEST(VolumeRestrictions, AnExclusiveClaimServesOnePodOfTheWholeCluster) {
   EXPECT_FALSE(h.boundTo("second").empty());
 }
 
-TEST(VolumeRestrictions, OfPodsThatWaitedBeforeTheStartTheOldestGetsTheExclusiveClaim) {
+TEST(VolumeRestrictions, AfterARestartTheOldestPendingPodGetsAReadWriteOncePodClaim) {
   SchedulerHarness h;
   h.add(makeNode("a").cpu("4").memory("8Gi"));
   h.see(makeClaim("data").boundTo("pv").modes({"ReadWriteOncePod"}));
@@ -115,7 +116,7 @@ TEST(VolumeRestrictions, OfPodsThatWaitedBeforeTheStartTheOldestGetsTheExclusive
   EXPECT_EQ(h.boundTo("a-younger"), "");
 }
 
-TEST(VolumeRestrictions, AnExclusiveClaimIsHeldByAPodWhoseNodeIsGone) {
+TEST(VolumeRestrictions, AReadWriteOncePodClaimIsHeldByAPodWhoseNodeIsGone) {
   SchedulerHarness h;
   h.add(makeNode("a").cpu("4").memory("8Gi"));
   h.add(makeNode("b").cpu("4").memory("8Gi"));
@@ -131,7 +132,7 @@ TEST(VolumeRestrictions, AnExclusiveClaimIsHeldByAPodWhoseNodeIsGone) {
   EXPECT_EQ(h.boundTo("second"), "b");
 }
 
-TEST(VolumeRestrictions, SharedClaimsAreNoReason) {
+TEST(VolumeRestrictions, SeveralPodsCanShareAClaimThatIsNotReadWriteOncePod) {
   SchedulerHarness h;
   h.add(makeNode("a").cpu("4").memory("8Gi"));
   h.see(makeClaim("data").boundTo("pv"));
@@ -142,7 +143,7 @@ TEST(VolumeRestrictions, SharedClaimsAreNoReason) {
   EXPECT_EQ(h.binder.requests.size(), 2U);
 }
 
-TEST(VolumeRestrictions, AMissingClaimWakesItsPodWhenItComes) {
+TEST(VolumeRestrictions, APodIsRetriedWhenItsMissingClaimIsCreated) {
   SchedulerHarness h;
   h.add(makeNode("n").cpu("4").memory("8Gi"));
   h.add(makePod("p").claim("data"));
@@ -164,7 +165,7 @@ struct LimitBench : SchedulerHarness {
     see(makeCsiNode("n").driver("csi.example.test", limit));
     see(makeClass("c").waits().provisioner("csi.example.test"));
   }
-  // A bound claim with a volume of the driver.
+  // Adds a claim that is bound to a volume of the CSI driver.
   void volume(const std::string& name) {
     see(makeVolume("pv-" + name).csi("csi.example.test", "handle-" + name));
     see(makeClaim(name).boundTo("pv-" + name));
@@ -200,7 +201,7 @@ TEST(NodeVolumeLimits, ADriverWithoutALimitAttachesAnyNumber) {
   EXPECT_EQ(h.boundTo("one"), "n");
 }
 
-TEST(NodeVolumeLimits, ARaisedLimitWakes) {
+TEST(NodeVolumeLimits, ARaisedLimitRequeuesThePod) {
   LimitBench h(0);
   h.volume("a");
   h.add(makePod("one").claim("a"));
@@ -213,7 +214,7 @@ TEST(NodeVolumeLimits, ARaisedLimitWakes) {
   EXPECT_EQ(h.boundTo("one"), "n");
 }
 
-TEST(NodeVolumeLimits, AttachmentsThatNoPodUsesAnyMoreCount) {
+TEST(NodeVolumeLimits, LeftoverAttachmentsCountTowardsTheLimit) {
   LimitBench h(1);
   h.volume("a");
   h.volume("left-over");
@@ -237,7 +238,7 @@ TEST(NodeVolumeLimits, AnAttachmentOfAVolumeInUseIsNotCountedTwice) {
   EXPECT_EQ(h.boundTo("p"), "n");
 }
 
-TEST(NodeVolumeLimits, AVolumeThatIsStillToBeMadeCounts) {
+TEST(NodeVolumeLimits, AVolumeThatIsYetToBeProvisionedCounts) {
   LimitBench h(1);
   h.see(makeClaim("new").cls("c"));
   h.volume("a");
@@ -262,7 +263,7 @@ TEST(NodeVolumeLimits, MigratedDisksOfAllKindsCountForTheDriver) {
   EXPECT_EQ(h.boundTo("same"), "n") << "VolumeRestrictions knows inline disks only";
 }
 
-TEST(NodeVolumeLimits, FollowsTheClaimsOfPlacedPods) {
+TEST(NodeVolumeLimits, RecountsWhenTheClaimOfAPlacedPodIsBound) {
   LimitBench h(1);
   h.volume("a");
   h.see(makeClaim("late").cls("c"));
@@ -270,16 +271,17 @@ TEST(NodeVolumeLimits, FollowsTheClaimsOfPlacedPods) {
   h.add(makePod("p").claim("a"));
   h.settle();
   EXPECT_EQ(h.lastCondition(), kTooMany);
-  // The placed pod's claim turns out to share the volume of ours.
+  // The placed pod's claim is bound to the same volume that pod p uses.
   h.see(makeClaim("late").version("2").cls("c").boundTo("pv-a"));
-  h.see(makeCsiNode("m").driver("csi.example.test", 1));  // any CSINode that comes wakes
+  // Any new CSINode requeues the pod.
+  h.see(makeCsiNode("m").driver("csi.example.test", 1));
   h.settle();
   EXPECT_EQ(h.boundTo("p"), "n");
 }
 
 // ---- VolumeZone ----
 
-TEST(VolumeZone, LabelsOfTheVolumeMustBeTheNodes) {
+TEST(VolumeZone, TheVolumesZoneLabelsMustMatchTheNode) {
   struct Row {
     const char* name;
     std::vector<std::pair<std::string, std::string>> volume, node;
@@ -315,7 +317,7 @@ TEST(VolumeZone, LabelsOfTheVolumeMustBeTheNodes) {
   }
 }
 
-TEST(VolumeZone, ANewLabelOfVolumeOrNodeWakes) {
+TEST(VolumeZone, AChangedZoneLabelOfTheVolumeOrNodeRequeuesThePod) {
   for (const bool on_volume : {true, false}) {
     SchedulerHarness h;
     h.add(makeNode("n").cpu("4").memory("8Gi").zone("b"));
@@ -336,7 +338,7 @@ TEST(VolumeZone, ANewLabelOfVolumeOrNodeWakes) {
   }
 }
 
-TEST(VolumeZone, ABoundClaimWithoutItsVolumeIsRefusedByTheVolumesName) {
+TEST(VolumeZone, TheMessageNamesTheMissingVolumeOfABoundClaim) {
   SchedulerHarness h;
   h.add(makeNode("n").cpu("4").memory("8Gi"));
   h.see(makeClaim("data").boundTo("pv"));
@@ -350,7 +352,7 @@ TEST(VolumeZone, ABoundClaimWithoutItsVolumeIsRefusedByTheVolumesName) {
 
 // ---- VolumeBinding (the filter) ----
 
-TEST(VolumeBindingFilter, WordsAndWakesForBoundVolumes) {
+TEST(VolumeBindingFilter, ANodeAffinityConflictIsReportedAndEndsWithAMatchingLabel) {
   SchedulerHarness h;
   h.add(makeNode("a").cpu("4").memory("8Gi").label("disk", "x"));
   h.add(makeNode("b").cpu("4").memory("8Gi"));
@@ -385,7 +387,7 @@ TEST(VolumeBindingFilter, UnboundImmediateClaimsWaitForTheirController) {
   EXPECT_FALSE(h.boundTo("p").empty());
 }
 
-TEST(VolumeBindingFilter, EveryKindOfStorageEventWakesAsItShould) {
+TEST(VolumeBindingFilter, OnlyStorageEventsThatCanHelpRequeueThePod) {
   struct Row {
     const char* name;
     std::function<void(SchedulerHarness&)> event;
@@ -428,7 +430,7 @@ TEST(VolumeBindingFilter, EveryKindOfStorageEventWakesAsItShould) {
 
 // ---- storage objects that cannot be read ----
 
-TEST(StorageOutage, PodsWithClaimsWaitAndTheOthersGoOn) {
+TEST(StorageOutage, PodsWithClaimsWaitWhileOtherPodsAreScheduled) {
   using scheduling::StorageKind;
   SchedulerHarness h;
   h.scheduler->handle(scheduling::ResourceAccess<kubeapi::CsiNode>{"csinodes is forbidden"});
@@ -451,7 +453,7 @@ TEST(StorageOutage, PodsWithClaimsWaitAndTheOthersGoOn) {
   EXPECT_EQ(h.boundTo("p"), "n");
 }
 
-TEST(VolumeShapes, PodsWithoutVolumesShareAsBeforeAndClaimsTellShapesApart) {
+TEST(VolumeShapes, PodsShareAShapeOnlyIfTheyUseTheSameClaims) {
   const auto spec = [](const PodBuilder& pod) { return scheduling::shapeSpecOf(*pod.build()); };
   EXPECT_EQ(spec(makePod("a")), spec(makePod("b").ns("other")));
   EXPECT_EQ(spec(makePod("a").claim("c")), spec(makePod("b").claim("c")));

@@ -1,5 +1,5 @@
-// What storage says about a pod's claims, and which nodes that leaves. Expected values follow
-// kube-scheduler v1.36.3 (plugins/volumebinding, plugins/volumezone).
+// Tests how a pod's claims are resolved, and which nodes can then serve them. The expected values
+// follow kube-scheduler v1.36.3 (plugins/volumebinding and plugins/volumezone).
 #include "scheduling/volumes/volume_plan.h"
 
 #include <gmock/gmock.h>
@@ -66,7 +66,7 @@ struct Storage {
   }
 };
 
-// ---- before any node ----
+// ---- checks that do not depend on the node ----
 
 TEST(VolumeFacts, ClaimsThatCannotBeUsedRejectThePod) {
   auto deleting = makeClaim("data").boundTo("pv");
@@ -132,7 +132,7 @@ TEST(VolumeFacts, EphemeralClaimsBelongToTheirPod) {
   EXPECT_EQ(factsOf(state, pod)->zone_reject, "") << "zones look at claims by name only";
 }
 
-TEST(VolumeFacts, ZonesNeedAVolumeOrAWaitingClass) {
+TEST(VolumeFacts, VolumeZoneNeedsABoundVolumeOrAWaitForFirstConsumerClass) {
   const auto zoneReject = [](const auto&... objects) {
     const Storage storage(objects...);
     return factsOf(storage.state, podWith({"data"}))->zone_reject;
@@ -156,7 +156,7 @@ TEST(VolumeFacts, ZoneLabelsMayListSeveralZones) {
   EXPECT_THAT(rules("a__"), IsEmpty()) << "a malformed label is ignored";
 }
 
-TEST(VolumeFacts, TheEpochTellsEveryChangeThatMatters) {
+TEST(VolumeFacts, TheEpochChangesOnlyWithRelevantStorageObjects) {
   Storage storage(makeClaim("data").cls("c"), makeClass("c").waits());
   const auto pod = podWith({"data"});
   const auto needs = *scheduling::volumeNeedsOf(*pod);
@@ -195,7 +195,7 @@ TEST(BoundClaims, TheirVolumesMustBeUsableFromTheNode) {
       << "the first one that fails speaks";
 }
 
-TEST(BoundClaims, MigratedVolumesSpeakTheDriversWords) {
+TEST(BoundClaims, MigratedVolumesUseTheCsiDriversTopologyKeys) {
   Storage storage(makeClaim("data").boundTo("pv"), makeVolume("pv")
                                                        .source("awsElasticBlockStore", "vol-1")
                                                        .label("topology.kubernetes.io/zone", "a"));
@@ -208,7 +208,7 @@ TEST(BoundClaims, MigratedVolumesSpeakTheDriversWords) {
   EXPECT_EQ(judge(storage.state, pod, node), scheduling::kVolumeUntranslatable);
 }
 
-// ---- claims that wait for the scheduler ----
+// ---- claims with WaitForFirstConsumer ----
 
 TEST(DelayedClaims, TakeTheSmallestVolumeThatSuits) {
   const auto wrong = [](std::string_view name) {
@@ -245,7 +245,7 @@ TEST(DelayedClaims, ASelectorChoosesAmongVolumes) {
   EXPECT_THAT(bindingsOf(plan), ElementsAre("data=gold"));
 }
 
-TEST(DelayedClaims, SmallClaimsChooseFirstAndNoVolumeServesTwo) {
+TEST(DelayedClaims, SmallClaimsAreMatchedFirstAndNoVolumeIsUsedTwice) {
   const Storage storage(
       makeClass("c").waits().noProvisioner(), makeClaim("large").cls("c").request("2Gi"),
       makeClaim("small").cls("c").request("1Gi"), makeVolume("two").cls("c").capacity("2Gi"),
@@ -265,7 +265,7 @@ TEST(DelayedClaims, SmallClaimsChooseFirstAndNoVolumeServesTwo) {
   EXPECT_THAT(bindingsOf(plan), ElementsAre("small=two")) << "mounted twice, bound once";
 }
 
-TEST(DelayedClaims, AVolumeClaimedForTheClaimWinsOverAllOthers) {
+TEST(DelayedClaims, AVolumePreboundToTheClaimWinsOverAllOthers) {
   StorageState state;
   state.apply(seen(makeClass("c").waits().noProvisioner()));
   state.apply(seen(makeClaim("data").cls("c")));
@@ -324,7 +324,7 @@ TEST(DelayedClaims, AreProvisionedWhereTheClassAllows) {
   EXPECT_EQ(judge(state, pod, a), 0U) << "a driver that tracks nothing limits nothing";
 }
 
-TEST(DelayedClaims, ASelectedNodeIsTheOnlyOne) {
+TEST(DelayedClaims, AClaimWithASelectedNodeFitsOnlyThatNode) {
   const Storage storage(makeClaim("data").cls("c").selectedNode("n1"), makeClass("c").waits(),
                         makeVolume("pv").cls("c"));
   VolumePlan plan;
@@ -334,18 +334,19 @@ TEST(DelayedClaims, ASelectedNodeIsTheOnlyOne) {
   EXPECT_EQ(judge(storage.state, podWith({"data"}), makeNode("n2")), scheduling::kVolumeNoMatch);
 }
 
-TEST(DelayedClaims, ReasonsOfBoundAndUnboundClaimsAddUp) {
+TEST(DelayedClaims, ReasonsOfBoundAndUnboundClaimsAreCombined) {
   const Storage storage(makeClaim("old").boundTo("pv"), makeVolume("pv").usableFrom("zone", {"a"}),
                         makeClaim("new").cls("c"), makeClass("c").waits().noProvisioner());
   EXPECT_EQ(judge(storage.state, podWith({"old", "new"}), makeNode("n").label("zone", "b")),
             scheduling::kVolumeNodeConflict | scheduling::kVolumeNoMatch);
 }
 
-// ---- the indexed search against the plain one ----
+// ---- the indexed search compared with a brute-force search ----
 
 using Volumes = std::map<std::string, kubeapi::PersistentVolumePtr>;
 
-// Which volume binder.go and pv_helpers.go would take, by trying all of them in order of names.
+// Returns the volume that upstream's binder.go and pv_helpers.go would select, by trying every
+// volume in name order.
 kubeapi::PersistentVolumePtr naiveMatch(const Volumes& volumes,
                                         const kubeapi::PersistentVolumeClaim& claim,
                                         const kubeapi::Node& node,
@@ -368,7 +369,7 @@ kubeapi::PersistentVolumePtr naiveMatch(const Volumes& volumes,
   return best;
 }
 
-TEST(DelayedClaims, TheIndexFindsWhatATrialOfAllFinds) {
+TEST(DelayedClaims, TheIndexedSearchMatchesTheBruteForceSearch) {
   const std::vector<std::string> sizes = {"1Gi", "2Gi", "3Gi"};
   const std::vector<std::string> values = {"a", "b", "c"};
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {

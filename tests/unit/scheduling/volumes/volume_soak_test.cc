@@ -1,7 +1,7 @@
-// Random histories against a small model of the API server with its volume controllers. The harness
-// compares every cached verdict with one worked out anew at each decision; the model refuses writes
-// that carry an old version, and no history may leave a volume with two claims or a pod on a node
-// from which its volumes cannot be used.
+// Runs random changes against a small model of the API server and its volume controllers. The model
+// refuses writes with a stale resourceVersion, and the harness recomputes every cached filter
+// result at each decision. No volume may be bound to two claims, and no pod may be bound to a node
+// that cannot reach its volumes.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -58,7 +58,7 @@ class Model {
     if (rng_.below(2) == 0) h_.confirmAll();
   }
 
-  // Lets everything come to rest.
+  // Runs until all pending writes, bindings and provisioning have finished.
   void finish() {
     for (int i = 0; i < 60; ++i) {
       answerWrite();
@@ -91,7 +91,7 @@ class Model {
           << "seed " << seed << ": two claims on " << claim.volume_name.view();
     }
   }
-  // At rest no claim waits while a volume that could serve it is free.
+  // Checks that no claim is still waiting while a suitable volume is free.
   void checkNothingIsLeft(std::uint64_t seed) const {
     for (const auto& [claim_name, claim] : claims_) {
       if (!claim.volume_name.empty() || claim.storage_class->view() != "local") continue;
@@ -156,7 +156,7 @@ class Model {
     }
     if (event_first) h_.scheduler->handle(scheduling::ObjectWriteAnswer{write, "", next});
   }
-  // The controller of volumes: a claim whose volume names it is bound.
+  // Models the volume controller, which binds a claim once a volume's claimRef names it.
   void bindOneClaim() {
     for (auto& [name, volume] : volumes_) {
       if (!volume.claim || volume.phase.view() == "Bound") continue;
@@ -176,7 +176,7 @@ class Model {
       const base::Symbol* node = claim.meta.annotations.find(selected);
       if (node == nullptr || !claim.volume_name.empty() || volumes_.contains("made-" + name))
         continue;
-      if (rng_.below(3) == 0) {  // cannot be made there
+      if (rng_.below(3) == 0) {  // provisioning fails on that node
         claim.meta.annotations = {};
       } else {
         auto made = makeVolume("made-" + name).usableFrom("kubernetes.io/hostname", {node->str()});
@@ -204,7 +204,7 @@ class Model {
   std::map<std::string, kubeapi::PersistentVolumeClaim> claims_;
 };
 
-TEST(VolumeSoak, NoHistoryGivesAVolumeTwiceOrAPodTheWrongNode) {
+TEST(VolumeSoak, NoVolumeIsBoundTwiceAndEveryPodCanReachItsVolume) {
   std::size_t bound = 0;
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     Model model(seed);
