@@ -27,7 +27,7 @@ std::string attribute(const base::Trace& trace, const std::string& key) {
   return "";
 }
 
-TEST(AttemptTrace, ShowsWaitAndBindOfAPodThatIsBound) {
+TEST(AttemptTrace, ShowsTheQueueAndBindSpansOfAScheduledPod) {
   SchedulerHarness harness;
   harness.add(makeNode("n").cpu("4"));
   harness.add(makePod("a").cpu("1"));
@@ -38,7 +38,7 @@ TEST(AttemptTrace, ShowsWaitAndBindOfAPodThatIsBound) {
   harness.confirmAll();
   ASSERT_EQ(harness.traces.traces.size(), 1U);
   const base::Trace& trace = harness.traces.traces[0];
-  // The phases take no time on a clock that stands.
+  // The manual clock does not advance during the decision, so its phases have no spans.
   EXPECT_THAT(namesOf(trace), ElementsAre("queue", "Bind"));
   EXPECT_EQ(trace.whole.ended - trace.whole.began, 5s);
   EXPECT_EQ(trace.parts[0].ended - trace.parts[0].began, 2s);
@@ -75,7 +75,7 @@ TEST(AttemptTrace, AFailedBindIsAnError) {
   EXPECT_EQ(attribute(trace, "stowage.result"), "error");
 }
 
-TEST(AttemptTrace, NothingIsPutTogetherForNobody) {
+TEST(AttemptTrace, NoTraceIsBuiltIfTracingIsOff) {
   SchedulerHarness harness;
   harness.traces.wanted = false;
   harness.add(makeNode("n").cpu("4"));
@@ -85,7 +85,7 @@ TEST(AttemptTrace, NothingIsPutTogetherForNobody) {
   EXPECT_TRUE(harness.traces.traces.empty());
 }
 
-TEST(AttemptTrace, PhasesEndWithTheDecision) {
+TEST(AttemptTrace, PhaseSpansEndAtTheTimeOfTheDecision) {
   RecordingTraceSink sink;
   const base::SteadyTime start{};
   DecisionTimes times;
@@ -105,8 +105,8 @@ TEST(AttemptTrace, PhasesEndWithTheDecision) {
   EXPECT_EQ(parts[2].ended, start + 10s);
 }
 
-// What a tenant may have written into a message stays bounded.
-TEST(AttemptTrace, MessagesAreCut) {
+// A message can contain text from a user's pod, so its length must be limited.
+TEST(AttemptTrace, LongMessagesAreTruncated) {
   RecordingTraceSink sink;
   const std::string message(100'000, 'x');
   AttemptFacts facts;

@@ -1,4 +1,4 @@
-// The cache as a state machine: whatever order events come in, sums equal the pods.
+// Tests that the requests that the cache sums for each node match its pods, in any order of events.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
@@ -92,7 +92,7 @@ TEST(ClusterCache, SaturatesAndRecoversWhenAHugePodLeaves) {
   EXPECT_TRUE(cache.consistent());
 }
 
-TEST(ClusterCache, KeepsNamesThatNoNodeOffersOutOfTheState) {
+TEST(ClusterCache, IgnoresResourceNamesUntilANodeOffersThem) {
   ClusterCache cache;
   cache.setNode(makeNode("n").cpu("8"));
   const std::size_t before = cache.state().resources();
@@ -110,7 +110,7 @@ TEST(ClusterCache, KeepsNamesThatNoNodeOffersOutOfTheState) {
   EXPECT_TRUE(cache.consistent());
 }
 
-TEST(ClusterCache, BoundsTheResourceNamesOfNodes) {
+TEST(ClusterCache, LimitsTheNumberOfResourceNamesFromNodes) {
   ClusterCache cache;
   for (int n = 0; n < 20; ++n) {
     auto node = makeNode("n" + std::to_string(n)).cpu("1");
@@ -124,7 +124,7 @@ TEST(ClusterCache, BoundsTheResourceNamesOfNodes) {
   EXPECT_EQ(cache.resources().names(), 0U);
 }
 
-TEST(UsedPorts, TellsConflictsInBothDirections) {
+TEST(UsedPorts, DetectsConflictsInBothDirections) {
   struct Case {
     kubeapi::HostPort taken, wanted;
     bool conflict;
@@ -143,7 +143,7 @@ TEST(UsedPorts, TellsConflictsInBothDirections) {
     taken.add({c.taken});
     wanted.add({c.wanted});
     EXPECT_EQ(taken.conflictsWith(wanted), c.conflict) << c.taken.ip.view() << c.wanted.ip.view();
-    // A crowd on either side makes it walk the other one.
+    // The check iterates over the smaller set, so extra ports make it iterate over the other one.
     for (int port = 1000; port < 1010; ++port) taken.add({{"0.0.0.0", "TCP", port}});
     EXPECT_EQ(taken.conflictsWith(wanted), c.conflict);
   }
@@ -164,7 +164,7 @@ TEST(UsedPorts, CountsPodsThatHoldTheSamePort) {
   EXPECT_TRUE(ports.empty());
 }
 
-// What the model remembers of a pod: where it is and what it asks for.
+// The model's record of a pod's node and requests.
 struct ModelPod {
   std::string node;
   std::int64_t cpu = 0;
@@ -174,7 +174,7 @@ struct ModelPod {
 RC_GTEST_PROP(ClusterCacheProperty, SumsEqualTheModelAfterAnyEvents, ()) {
   ClusterCache cache;
   std::map<std::string, ModelPod> model;
-  std::map<std::string, bool> nodes;  // name -> present
+  std::map<std::string, bool> nodes;  // whether each node exists
   const auto steps = *rc::gen::inRange(1, 120);
   for (int i = 0; i < steps; ++i) {
     const std::string node = "n" + std::to_string(*rc::gen::inRange(0, 4));

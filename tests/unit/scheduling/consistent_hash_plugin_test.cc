@@ -1,4 +1,4 @@
-// ConsistentHash, through the whole scheduler.
+// Tests the ConsistentHash plugin in a whole scheduler.
 #include "scheduling/plugins/consistent_hash/consistent_hash_plugin.h"
 
 #include <gmock/gmock.h>
@@ -40,7 +40,7 @@ PodBuilder replica(const std::string& deployment, const std::string& version, in
       .label("pod-template-hash", version)
       .owner("ReplicaSet", deployment + "-" + version);
 }
-// One that prefers nodes without a replica of its version.
+// A replica that prefers nodes without another replica of its version.
 PodBuilder spreadReplica(const std::string& deployment, const std::string& version, int number) {
   PodBuilder pod = replica(deployment, version, number);
   pod.spread(1, "kubernetes.io/hostname", "app=" + deployment, false);
@@ -48,10 +48,10 @@ PodBuilder spreadReplica(const std::string& deployment, const std::string& versi
   return pod;
 }
 
-// The nodes on which the pods of each Deployment are, each as often as it has pods.
+// Maps each Deployment to the nodes of its pods. A node appears once for each pod.
 using Places = std::map<std::string, std::multiset<std::string>>;
 
-// Deployments on a cluster, with what their controllers do during a rolling update.
+// Runs Deployments on a cluster, and models what their controllers do during a rolling update.
 class Cluster {
  public:
   using MakePod = PodBuilder (*)(const std::string& deployment, const std::string& version, int);
@@ -65,7 +65,7 @@ class Cluster {
       for (int i = 0; i < deployments; ++i) add("web" + std::to_string(i), version, number);
     }
   }
-  // One pod more than replicas at a time: the new pod runs before an old one is deleted.
+  // Performs a rolling update with maxSurge 1: each new pod is placed before an old one is deleted.
   void restart(int deployments, int replicas, const std::string& before, const std::string& after) {
     for (int number = 0; number < replicas; ++number) {
       for (int i = 0; i < deployments; ++i) add("web" + std::to_string(i), after, number);
@@ -79,7 +79,8 @@ class Cluster {
     h.confirmAll();
     running_[deployment].push_back(h.seen(pod->meta.name.view()));
   }
-  // As the ReplicaSet controller does: it prefers a pod whose node has more pods of the Deployment.
+  // Deletes an old pod. Like the ReplicaSet controller, it prefers the node with the most pods of
+  // the Deployment.
   void removeBesideNew(const std::string& deployment, const std::string& version) {
     auto& pods = running_[deployment];
     const auto together = [&](const kubeapi::PodPtr& pod) {
@@ -94,7 +95,7 @@ class Cluster {
     h.remove(*victim);
     pods.erase(victim);
   }
-  // The pods of the old node are created again elsewhere.
+  // Drains and removes a node, and recreates its pods on other nodes.
   void replaceNode(int old, int fresh) {
     h.add(node(fresh));
     h.add(node(old).unschedulable());
@@ -142,7 +143,8 @@ class Cluster {
   std::map<std::string, std::vector<kubeapi::PodPtr>> running_;
 };
 
-// Of the pods whose node still exists: as many as are on one of their Deployment's earlier nodes.
+// Returns the fraction of pods that are on a node that their Deployment used before. Pods whose
+// node is in `lost` are not counted.
 double returned(const Places& before, const Places& after, const std::set<std::string>& lost) {
   std::size_t expected = 0;
   std::size_t back = 0;
@@ -164,16 +166,17 @@ TEST(ConsistentHash, ARollingUpdateKeepsEveryPodOnItsNode) {
   cluster.create(20, 4, "a");
   const Places before = cluster.places();
   EXPECT_LE(cluster.fullest(), 6);  // 1.5 times the mean of 4
-  // The first nodes of the orders have changed, but the pods do not follow.
+  // New nodes change the ranking of some keys, but the update must still leave the pods where they
+  // are.
   for (int i = 20; i < 22; ++i) cluster.h.add(node(i));
   cluster.restart(20, 4, "a", "b");
   EXPECT_EQ(cluster.places(), before);
   EXPECT_LE(cluster.fullest(), 6);
 }
 
-// Replicas that do not prefer different nodes fill the first nodes of their order. If others take
-// their place during the update, some of them go elsewhere.
-TEST(ConsistentHash, ARollingUpdateKeepsNearlyAllPodsThatShareNodes) {
+// Replicas without a spread constraint fill the top-ranked nodes of their key. If other pods take
+// that capacity during the update, a few replicas move.
+TEST(ConsistentHash, ARollingUpdateMovesFewPodsIfReplicasShareNodes) {
   Cluster cluster(20);
   cluster.create(20, 4, "a");
   const Places before = cluster.places();
@@ -182,7 +185,7 @@ TEST(ConsistentHash, ARollingUpdateKeepsNearlyAllPodsThatShareNodes) {
   EXPECT_LE(cluster.fullest(), 6);
 }
 
-TEST(ConsistentHash, PodsReturnAfterATenthOfTheNodesWasReplaced) {
+TEST(ConsistentHash, PodsReturnToTheirNodesAfterATenthOfTheNodesIsReplaced) {
   Cluster cluster(20, {}, spreadReplica);
   cluster.create(40, 3, "a");
   const Places before = cluster.places();
@@ -193,7 +196,7 @@ TEST(ConsistentHash, PodsReturnAfterATenthOfTheNodesWasReplaced) {
   EXPECT_LE(cluster.fullest(), 9);  // 1.5 times the mean of 6
 }
 
-TEST(ConsistentHash, AnotherSchedulerSendsPodsToTheSameNodes) {
+TEST(ConsistentHash, ARestartedSchedulerSendsPodsToTheSameNodes) {
   const ConsistentHashArgs without_cap{.epsilon = 100};
   Cluster first(20, without_cap);
   first.create(20, 1, "a");
@@ -218,7 +221,7 @@ TEST(ConsistentHash, RemovingANodeMovesOnlyItsPods) {
   }
 }
 
-TEST(ConsistentHash, PreferencesOfPodsGoFirst) {
+TEST(ConsistentHash, APodsSpreadPreferenceOutweighsTheHash) {
   Cluster cluster(20);
   for (int i = 0; i < 10; ++i) {
     cluster.h.add(replica("web", "a", i).spread(1, "kubernetes.io/hostname", "app=web", false));
@@ -229,7 +232,7 @@ TEST(ConsistentHash, PreferencesOfPodsGoFirst) {
   EXPECT_EQ(nodes.size(), 10U);
 }
 
-TEST(ConsistentHash, TellsWhyItSelectedTheNode) {
+TEST(ConsistentHash, ExplainsWhyItSelectedTheNode) {
   Cluster cluster(3);
   const auto found = cluster.h.scheduler->inspect(replica("web", "a", 0));
   EXPECT_THAT(found.selection, HasSubstr("key \"ReplicaSet default/web\", at most 1.50 times"));
@@ -237,8 +240,8 @@ TEST(ConsistentHash, TellsWhyItSelectedTheNode) {
   EXPECT_EQ(found.scores.back().plugin, "ConsistentHash");
 }
 
-// What the plugin knows after many changes is what it would read from the cache now.
-TEST(ConsistentHash, PlacedLoadsFollowTheCache) {
+// After many changes, the incrementally updated loads must equal loads that are computed afresh.
+TEST(ConsistentHash, PlacedLoadsStayConsistentWithTheCache) {
   base::Rng rng(1);
   scheduling::ClusterCache cache;
   const ConsistentHashArgs args;
@@ -278,7 +281,7 @@ TEST(ConsistentHash, PlacedLoadsFollowTheCache) {
   }
 }
 
-TEST(PodKey, IsWhatStaysTheSameWhenPodsAreRecreated) {
+TEST(PodKey, StaysTheSameWhenPodsAreRecreated) {
   using scheduling::ownerKey;
   EXPECT_EQ(ownerKey(*replica("web", "5d4f7", 1).build()), "ReplicaSet default/web");
   EXPECT_EQ(ownerKey(*makePod("db-0").owner("StatefulSet", "db").build()),

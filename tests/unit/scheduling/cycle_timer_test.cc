@@ -28,7 +28,7 @@ TEST(CycleTimer, DividesADecisionIntoItsPhases) {
   EXPECT_EQ(timer.time(Phase::kScore), 3ms);
 }
 
-TEST(CycleTimer, WhatHappensBetweenDecisionsIsNotMeasured) {
+TEST(CycleTimer, TimeBetweenDecisionsIsNotMeasured) {
   base::ManualClock clock;
   CycleTimer timer(&clock, 1, 1);
   timer.enter(Phase::kScore);
@@ -41,7 +41,7 @@ TEST(CycleTimer, WhatHappensBetweenDecisionsIsNotMeasured) {
   EXPECT_EQ(timer.time(Phase::kScore), 0ms);
 }
 
-TEST(CycleTimer, ADecisionThatWasLeftOpenIsForgotten) {
+TEST(CycleTimer, AnUnfinishedDecisionIsDiscarded) {
   base::ManualClock clock;
   CycleTimer timer(&clock, 1, 1);
   timer.begin(Phase::kFilter);
@@ -52,7 +52,7 @@ TEST(CycleTimer, ADecisionThatWasLeftOpenIsForgotten) {
   EXPECT_EQ(timer.time(Phase::kFilter), 2ms);
 }
 
-TEST(CycleTimer, SampledDecisionsTellEachPluginsTimeAndWorstAnswer) {
+TEST(CycleTimer, SampledDecisionsRecordEachPluginsTimeAndWorstResult) {
   base::ManualClock clock;
   CycleTimer timer(&clock, 2, 1);
   int sampled = 0;

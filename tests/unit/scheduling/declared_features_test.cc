@@ -1,4 +1,4 @@
-// Pods that need a feature of the kubelet.
+// Tests the scheduling of pods that need a feature that the kubelet must declare.
 #include <gtest/gtest.h>
 
 #include "testing/scheduling/scheduler_harness.h"
@@ -33,7 +33,7 @@ TEST(DeclaredFeatures, PodsGoWhereTheirFeaturesAreDeclared) {
   EXPECT_EQ(h.boundTo("plain"), "old") << "needs nothing";
 }
 
-TEST(DeclaredFeatures, AbsenceIsToldInUpstreamsWords) {
+TEST(DeclaredFeatures, AMissingFeatureIsReportedWithUpstreamsMessage) {
   SchedulerHarness h;
   h.add(roomy("old"));
   h.add(declaring("other", {"UserNamespacesHostNetworkSupport"}));
@@ -43,7 +43,7 @@ TEST(DeclaredFeatures, AbsenceIsToldInUpstreamsWords) {
             "0/2 nodes are available: 2 node(s) didn't match Pod's required features.");
 }
 
-TEST(DeclaredFeatures, AProfileWithoutThePluginIgnoresThem) {
+TEST(DeclaredFeatures, AProfileWithoutThePluginIgnoresRequiredFeatures) {
   HarnessOptions options;
   disable(options.profile, "NodeDeclaredFeatures");
   SchedulerHarness h(options);
@@ -53,7 +53,7 @@ TEST(DeclaredFeatures, AProfileWithoutThePluginIgnoresThem) {
   EXPECT_EQ(h.boundTo("p"), "old");
 }
 
-TEST(DeclaredFeatures, ANodeThatComesToDeclareThemWakesThePod) {
+TEST(DeclaredFeatures, ThePodIsRetriedWhenANodeStartsToDeclareTheFeature) {
   SchedulerHarness h;
   h.add(roomy("n"));
   h.add(needy("p"));
@@ -71,7 +71,7 @@ TEST(DeclaredFeatures, ANodeThatComesToDeclareThemWakesThePod) {
             1);
 }
 
-TEST(DeclaredFeatures, ANodeThatStopsDeclaringThemIsLookedAtAnew) {
+TEST(DeclaredFeatures, ANodeThatStopsDeclaringTheFeatureIsFilteredOut) {
   SchedulerHarness h;
   h.add(declaring("n", {"RestartAllContainersOnContainerExits"}));
   h.add(needy("p"));
@@ -83,7 +83,7 @@ TEST(DeclaredFeatures, ANodeThatStopsDeclaringThemIsLookedAtAnew) {
   EXPECT_EQ(h.boundTo("q"), "");
 }
 
-TEST(DeclaredFeatures, ANewNodeThatDeclaresThemWakesThePod) {
+TEST(DeclaredFeatures, ThePodIsRetriedWhenANewNodeDeclaresTheFeature) {
   SchedulerHarness h;
   h.add(roomy("n"));
   h.add(needy("p"));

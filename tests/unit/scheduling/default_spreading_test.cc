@@ -1,5 +1,5 @@
-// Pods that name no constraints of their own: who their siblings are, and how a profile's default
-// constraints spread them.
+// Tests pods without spread constraints of their own: which pods count as their siblings, and how a
+// profile's default constraints spread them.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -57,7 +57,7 @@ ObjectChange<kubeapi::ReplicaSet> replicaSet(std::string_view name, const Pairs&
   return comes(std::move(object), name);
 }
 
-TEST(WorkloadSelectors, ServicesThatMatchAreMergedAndOthersDoNotCount) {
+TEST(WorkloadSelectors, MergesTheSelectorsOfMatchingServicesOnly) {
   WorkloadSelectors workloads;
   EXPECT_TRUE(workloads.apply(service("a", {{"app", "web"}})));
   workloads.apply(service("b", {{"app", "web"}, {"tier", "front"}}));
@@ -74,7 +74,7 @@ TEST(WorkloadSelectors, ServicesThatMatchAreMergedAndOthersDoNotCount) {
   EXPECT_TRUE(workloads.siblingsOf(*lonely).requirements.empty());
 }
 
-TEST(WorkloadSelectors, AnswersFollowEveryChange) {
+TEST(WorkloadSelectors, SiblingsAreUpdatedWhenAServiceChanges) {
   WorkloadSelectors workloads;
   const kubeapi::PodPtr pod = makePod("p").label("app", "web").label("tier", "front");
   const auto first = service("a", {{"app", "web"}});
@@ -89,7 +89,7 @@ TEST(WorkloadSelectors, AnswersFollowEveryChange) {
   EXPECT_EQ(workloads.size(), 0U);
 }
 
-TEST(WorkloadSelectors, AControllerAddsToServicesOnlyWhenItControlsThePod) {
+TEST(WorkloadSelectors, AControllersSelectorIsAddedOnlyIfItOwnsThePod) {
   WorkloadSelectors workloads;
   workloads.apply(service("a", {{"app", "web"}}));
   workloads.apply(replicaSet("rs", {{"hash", "6b9f"}}));
@@ -101,7 +101,7 @@ TEST(WorkloadSelectors, AControllerAddsToServicesOnlyWhenItControlsThePod) {
   EXPECT_EQ(workloads.siblingsOf(*job), selecting({{"app", "web"}}));
 }
 
-TEST(WorkloadSelectors, AReplicationControllersLabelsWin) {
+TEST(WorkloadSelectors, AReplicationControllersSelectorOverridesThatOfAService) {
   WorkloadSelectors workloads;
   workloads.apply(service("a", {{"app", "web"}}));
   kubeapi::ReplicationController rc;
@@ -113,8 +113,8 @@ TEST(WorkloadSelectors, AReplicationControllersLabelsWin) {
   EXPECT_EQ(workloads.siblingsOf(pod), selecting({{"app", "old"}}));
 }
 
-// More questions than are kept: answers stay right.
-TEST(WorkloadSelectors, ManyDifferentPodsAreAnsweredRight) {
+// The test looks up more distinct pods than the cache of results can hold.
+TEST(WorkloadSelectors, ResultsStayCorrectWhenTheCacheOverflows) {
   WorkloadSelectors workloads;
   workloads.apply(service("a", {{"app", "web"}}));
   for (int i = 0; i < 10000; ++i) {
@@ -130,7 +130,7 @@ HarnessOptions spreading(bool system, std::vector<kubeapi::TopologySpreadConstra
   return options;
 }
 
-TEST(DefaultSpreading, UpstreamsOwnConstraintsSpreadTheSiblings) {
+TEST(DefaultSpreading, UpstreamsDefaultConstraintsSpreadTheSiblings) {
   SchedulerHarness h(spreading(true, {}));
   h.scheduler->handle(service("web", {{"app", "web"}}));
   h.add(makeNode("na").zone("a").label(kHost, "na"));
@@ -143,7 +143,7 @@ TEST(DefaultSpreading, UpstreamsOwnConstraintsSpreadTheSiblings) {
   EXPECT_EQ(h.boundTo("stranger"), "na") << "nodes are alike for it: the first wins";
 }
 
-TEST(DefaultSpreading, ANodeWithoutAZoneIsStillAHost) {
+TEST(DefaultSpreading, ANodeWithoutAZoneIsStillUsedForSpreadingByHost) {
   SchedulerHarness h(spreading(true, {}));
   h.scheduler->handle(service("web", {{"app", "web"}}));
   h.add(makeNode("na").zone("a").label(kHost, "na"));
@@ -154,7 +154,7 @@ TEST(DefaultSpreading, ANodeWithoutAZoneIsStillAHost) {
   EXPECT_EQ(h.boundTo("p"), "nowhere");
 }
 
-TEST(DefaultSpreading, AProfilesOwnHardConstraintFilters) {
+TEST(DefaultSpreading, AProfilesHardDefaultConstraintFiltersNodes) {
   kubeapi::TopologySpreadConstraint hard;
   hard.topology_key = base::Symbol(kZone);
   hard.max_skew = 1;
@@ -170,19 +170,19 @@ TEST(DefaultSpreading, AProfilesOwnHardConstraintFilters) {
   EXPECT_EQ(h.boundTo("p"), "");
   EXPECT_THAT(h.lastCondition(),
               ::testing::HasSubstr("1 node(s) didn't match pod topology spread constraints"));
-  // Constraints of its own take the place of the defaults.
+  // A pod's own constraints replace the defaults.
   h.add(makePod("own").label("app", "web").spread(5, kZone, "app=web"));
   h.settle();
   EXPECT_EQ(h.boundTo("own"), "na");
-  // Nothing selects it any more: it is tried again, and fits.
+  // Once no Service selects pod p, the scheduler retries it and it fits.
   h.scheduler->handle(goes(selecting_service));
   h.advance(std::chrono::seconds(11));
   h.settle();
   EXPECT_EQ(h.boundTo("p"), "na");
 }
 
-// How many of twenty nodes of four cores hold pods after Services with so many replicas of a
-// quarter core came, one after the other.
+// Schedules the replicas of several Services in turn, at a quarter core each, on twenty nodes with
+// four cores. Returns the number of nodes in use.
 std::size_t nodesUsed(bool system, int services, int replicas) {
   HarnessOptions options;
   options.profile.args.edit<scheduling::PodTopologySpreadArgs>().system_defaults = system;
@@ -206,13 +206,13 @@ std::size_t nodesUsed(bool system, int services, int replicas) {
   return used.size();
 }
 
-// Why Stowage's own profile has no default constraints: docs/decisions/0007.
-TEST(DefaultSpreading, UpstreamsConstraintsWouldCostTheDefaultProfileNodes) {
+// This is why Stowage's default profile has no default constraints. See docs/decisions/0007.
+TEST(DefaultSpreading, UpstreamsDefaultConstraintsWouldUseMoreNodes) {
   struct Row {
     int services, replicas;
     std::size_t without, with_upstreams;
   };
-  // Packing itself uses at most one more node, to give each Service a second one.
+  // Packing alone uses at most one extra node, so that each Service runs on two nodes.
   for (const Row& row : {Row{1, 12, 2, 3},
                          {1, 20, 2, 4},
                          {10, 3, 3, 3},
@@ -224,7 +224,7 @@ TEST(DefaultSpreading, UpstreamsConstraintsWouldCostTheDefaultProfileNodes) {
   }
 }
 
-TEST(DefaultSpreading, ServicesAreWatchedOnlyWhereTheyDecide) {
+TEST(DefaultSpreading, ServicesAreWatchedOnlyIfDefaultConstraintsTakeEffect) {
   scheduling::Profile profile = scheduling::defaultProfile("s");
   EXPECT_FALSE(scheduling::spreadsByDefault(profile)) << "Stowage packs";
   auto& args = profile.args.edit<scheduling::PodTopologySpreadArgs>();

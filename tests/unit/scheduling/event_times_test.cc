@@ -1,4 +1,4 @@
-// The label of every input, and that one in ten is measured.
+// Tests the event label of each scheduler input, and that one input in ten is timed.
 #include "scheduling/event_times.h"
 
 #include <gtest/gtest.h>
@@ -13,7 +13,7 @@ namespace {
 using namespace std::chrono_literals;
 using namespace scheduling;
 
-TEST(EventTimes, PodsAreLabelledByWhereTheyAre) {
+TEST(EventTimes, PodEventsAreLabelledByWhetherThePodHasANode) {
   const kubeapi::PodPtr waiting = makePod("p");
   const kubeapi::PodPtr bound = makePod("p").node("a");
   EXPECT_EQ(eventLabel(PodChange{nullptr, waiting}), "UnscheduledPodAdd");
@@ -24,7 +24,7 @@ TEST(EventTimes, PodsAreLabelledByWhereTheyAre) {
   EXPECT_EQ(eventLabel(PodChange{bound, nullptr}), "AssignedPodDelete");
 }
 
-TEST(EventTimes, ObjectsAreLabelledByKindAndWhatBecameOfThem) {
+TEST(EventTimes, ObjectEventsAreLabelledByKindAndAction) {
   const kubeapi::NodePtr node = makeNode("a");
   EXPECT_EQ(eventLabel(NodeChange{nullptr, node}), "NodeAdd");
   EXPECT_EQ(eventLabel(NodeChange{node, node}), "NodeUpdate");
@@ -38,13 +38,13 @@ TEST(EventTimes, ObjectsAreLabelledByKindAndWhatBecameOfThem) {
             "storage.k8s.io/VolumeAttachmentUpdate");
 }
 
-TEST(EventTimes, WhatIsNoObjectOrHasNoneIsNotLabelled) {
+TEST(EventTimes, AnInputWithoutAnObjectHasNoLabel) {
   EXPECT_EQ(eventLabel(CachesSynced{}), "");
   EXPECT_EQ(eventLabel(PodChange{}), "");
   EXPECT_EQ(eventLabel(ObjectChange<kubeapi::Namespace>{}), "");
 }
 
-TEST(EventTimes, OneInTenIsMeasuredAndAllAreTaken) {
+TEST(EventTimes, AllEventsAreHandledAndOneInTenIsTimed) {
   base::ManualClock clock;
   RecordingMetricSink metrics;
   EventTimes times(metrics, clock);

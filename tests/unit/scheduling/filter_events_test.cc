@@ -1,6 +1,6 @@
-// Everything that a filter reads has an event that reports its change: the table of
-// lib/scheduling/plugins/README.md is what the filters say, and pods that waited are placed after
-// changes that are easily forgotten, long before the five-minute flush.
+// Every input of a filter needs an event that reports its change. These tests check that the table
+// in lib/scheduling/plugins/README.md matches the filters' events, and that easily overlooked
+// changes requeue pending pods long before the five-minute flush.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -22,7 +22,7 @@ constexpr const char* kHost = "kubernetes.io/hostname";
 constexpr const char* kZone = "topology.kubernetes.io/zone";
 constexpr const char* kDriver = "csi.example.test";
 
-// ---- the table ----
+// ---- the table in the README ----
 
 using scheduling::ActionType;
 using scheduling::EventResource;
@@ -52,7 +52,7 @@ const std::vector<std::pair<ActionType, std::string>>& actionNames() {
   return names;
 }
 
-// "Node: Add, UpdateNodeTaint; AssignedPod: Delete"
+// Formats a set of events, for example as "Node: Add, UpdateNodeTaint; AssignedPod: Delete".
 std::string namesOf(const scheduling::EventSet& events) {
   std::string text;
   for (std::size_t i = 0; i < kResources.size(); ++i) {
@@ -71,7 +71,7 @@ std::string namesOf(const scheduling::EventSet& events) {
   return text;
 }
 
-// Third column by first.
+// Reads the README's table, and maps each filter (first column) to its events (third column).
 std::map<std::string, std::string> documented() {
   std::ifstream file(sourcePath("lib/scheduling/plugins/README.md"));
   std::map<std::string, std::string> rows;
@@ -90,7 +90,7 @@ std::map<std::string, std::string> documented() {
   return rows;
 }
 
-TEST(FilterEvents, TheTableOfTheReadmeIsWhatFiltersSay) {
+TEST(FilterEvents, TheTableInTheReadmeMatchesTheFilters) {
   const scheduling::Profile profile = scheduling::defaultProfile("any");
   scheduling::ClusterCache cache;
   std::map<std::string, std::string> said;
@@ -105,12 +105,12 @@ TEST(FilterEvents, TheTableOfTheReadmeIsWhatFiltersSay) {
   EXPECT_EQ(documented(), said);
 }
 
-// ---- changes that are easily forgotten ----
+// ---- changes that are easily overlooked ----
 
 struct Case {
   const char* what;
-  std::function<void(SchedulerHarness&)> before;  // pod "p" fits nowhere
-  std::function<void(SchedulerHarness&)> change;  // now it does
+  std::function<void(SchedulerHarness&)> before;  // adds a pod "p" that fits on no node
+  std::function<void(SchedulerHarness&)> change;  // makes "p" fit
 };
 void PrintTo(const Case& c, std::ostream* out) { *out << c.what; }
 
@@ -167,13 +167,13 @@ std::vector<Case> peerCases() {
   };
 }
 
-// A bound claim with a volume of the driver.
+// Adds a claim that is bound to a volume of the CSI driver.
 void claim(SchedulerHarness& h, const std::string& name) {
   h.see(makeVolume("pv-" + name).csi(kDriver, "handle-" + name));
   h.see(makeClaim(name).boundTo("pv-" + name));
 }
 
-// Node "n" takes one volume and has it.
+// Node "n" has reached its limit of one volume, and pod "p" needs another volume.
 void fullOfVolumes(SchedulerHarness& h) {
   h.add(roomy("n"));
   h.see(makeCsiNode("n").driver(kDriver, 1));
@@ -218,7 +218,7 @@ std::vector<Case> volumeCases() {
          h.settle();
          ASSERT_FALSE(h.volumes.writes.empty());
          EXPECT_EQ(h.volumes.writes.back().pod.name, base::Symbol("p"));
-         // The API server and the controller of volumes do their part.
+         // Simulate the API server's response and the volume controller's binding.
          const auto write = h.volumes.writes.back();
          h.scheduler->handle(scheduling::ObjectWriteAnswer{write, "", "2"});
          h.see(makeVolume("pv").cls("local").version("2").claimedBy("default", "two", "uid-two"));
@@ -229,12 +229,12 @@ std::vector<Case> volumeCases() {
 
 class ForgottenChange : public ::testing::TestWithParam<Case> {};
 
-TEST_P(ForgottenChange, PlacesThePodThatWaited) {
+TEST_P(ForgottenChange, RequeuesAndPlacesThePendingPod) {
   SchedulerHarness h;
   GetParam().before(h);
   h.settle();
   ASSERT_EQ(h.boundTo("p"), "") << "it must not fit at first";
-  h.advance(30s);  // no backoff is left
+  h.advance(30s);  // lets every backoff expire
   ASSERT_EQ(h.settle(), 0);
   GetParam().change(h);
   h.settle();

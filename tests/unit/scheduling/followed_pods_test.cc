@@ -1,4 +1,5 @@
-// Packing leaves capacity beside pods that others must follow.
+// Some pods, such as CI runners, start further pods that must run on the same node. These tests
+// check that Packing leaves capacity for those followers.
 #include "conventions/followed_pods.h"
 
 #include "unit/scheduling/packing_cluster.h"
@@ -27,7 +28,7 @@ class FollowedPods : public PackingCluster {
   }
 };
 
-TEST_F(FollowedPods, CiSystemsAreRecognisedAndTheAnnotationOverridesThat) {
+TEST_F(FollowedPods, CiPodsAreRecognisedUnlessTheAnnotationOverridesIt) {
   addWithFree("full", 1000);
   addWithFree("free", 7000);
   for (const PodBuilder& pod :
@@ -37,7 +38,7 @@ TEST_F(FollowedPods, CiSystemsAreRecognisedAndTheAnnotationOverridesThat) {
             (PodsByNode{{"full", 1}}));
 }
 
-TEST_F(FollowedPods, ABurstDividesTheFreeCapacityEvenAgainstItsAntiAffinity) {
+TEST_F(FollowedPods, ABurstIsDividedByFreeCapacityDespitePreferredAntiAffinity) {
   addWithFree("full", 200);
   addWithFree("half", 4400);
   addWithFree("most", 6600);
@@ -51,7 +52,7 @@ TEST_F(FollowedPods, ReplicasAreNotSeparatedOntoAFullNode) {
   EXPECT_EQ(deploy(3, runner()), (PodsByNode{{"empty", 3}}));
 }
 
-TEST_F(FollowedPods, AJobThatAlreadyRunsIsNotCountedTwice) {
+TEST_F(FollowedPods, ARunnerWhoseJobIsRunningReservesNoFurtherCapacity) {
   addWithFree("tight", 1500);
   addWithFree("busy", 8000);
   for (const std::string name : {"a", "b"}) {
@@ -68,7 +69,7 @@ TEST_F(FollowedPods, FollowersNeedMemoryAndAPodSlotToo) {
   EXPECT_EQ(place(1, runner()), (PodsByNode{{"half", 1}}));
 }
 
-TEST_F(FollowedPods, OtherPodsTakeTheCapacityOnlyIfNothingElseIsFree) {
+TEST_F(FollowedPods, OtherPodsUseTheFollowersCapacityOnlyIfNothingElseIsFree) {
   addWithFree("ci", 4000);
   addWithFree("empty", 8000);
   harness().add(runner("idle").node("ci"));
@@ -93,13 +94,13 @@ TEST_F(FollowedPods, GpuNodesAreUsedOnlyWhenTheOthersRunShort) {
   EXPECT_EQ(place(1, runner()), (PodsByNode{{"gpu", 1}}));
 }
 
-TEST_F(FollowedPods, PodsWithoutRequestsLeavePodSlots) {
+TEST_F(FollowedPods, PodsWithoutRequestsLeavePodSlotsForFollowers) {
   for (const char* name : {"ci", "other"}) add(sized(name, 8).pods("16"));
   harness().add(runner("idle").node("ci"));
   EXPECT_EQ(place(20, makePod("")), (PodsByNode{{"ci", 8}, {"other", 12}}));
 }
 
-TEST_F(FollowedPods, TheirAntiAffinityCountsWhileNodesAreEmpty) {
+TEST_F(FollowedPods, PreferredAntiAffinityAppliesWhileNodesAreEmpty) {
   add(sized("large", 16).memory("32Gi"));
   add(sized("small", 4).memory("32Gi"));
   EXPECT_EQ(place(2, assistant()), (PodsByNode{{"large", 1}, {"small", 1}}));

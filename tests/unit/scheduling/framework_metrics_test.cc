@@ -1,4 +1,4 @@
-// What is measured of decisions, plugins, hints and binds.
+// Tests the metrics for decisions, plugins, queueing hints and binds.
 #include <gtest/gtest.h>
 
 #include "testing/scheduling/scheduler_harness.h"
@@ -34,7 +34,7 @@ TEST(FrameworkMetrics, CountEveryDecisionOncePerExtensionPoint) {
   EXPECT_EQ(h.metrics.value(kPoint, point("Bind", "Success")), 5);
 }
 
-TEST(FrameworkMetrics, ANodeWithoutRivalIsNotScored) {
+TEST(FrameworkMetrics, ASingleFeasibleNodeIsNotScored) {
   SchedulerHarness h;
   h.add(roomy("a"));
   h.add(makePod("p"));
@@ -52,13 +52,13 @@ TEST(FrameworkMetrics, ARefusedBindIsAnError) {
   EXPECT_EQ(h.metrics.value(kPoint, point("Bind", "Error")), 1);
 }
 
-TEST(FrameworkMetrics, OneDecisionInTenIsTakenApartByPlugin) {
+TEST(FrameworkMetrics, OneDecisionInTenIsTimedPerPlugin) {
   SchedulerHarness h;
   h.add(roomy("a").pods("2000"));
   h.add(roomy("b").taint("k", "v"));
   constexpr int kPods = 1000;
   for (int i = 0; i < kPods; ++i) {
-    // Every pod is a shape of its own, so that each decision asks the filters.
+    // Each pod has different requests, so no decision can reuse cached filter results.
     h.add(makePod("p" + std::to_string(i)).memory(std::to_string(i + 1)));
   }
   h.settle();
@@ -71,7 +71,7 @@ TEST(FrameworkMetrics, OneDecisionInTenIsTakenApartByPlugin) {
   EXPECT_LT(sampled, kPods / 5);
 }
 
-TEST(FrameworkMetrics, OneEventInTenIsTakenApartByHint) {
+TEST(FrameworkMetrics, OneEventInTenIsTimedPerQueueingHint) {
   SchedulerHarness h;
   h.add(roomy("a"));
   h.add(makePod("big").cpu("65"));
@@ -86,7 +86,7 @@ TEST(FrameworkMetrics, OneEventInTenIsTakenApartByHint) {
   EXPECT_LT(hints, kEvents / 5);
 }
 
-TEST(FrameworkMetrics, FamiliesThatEveryDecisionCountsInAreThereFromTheStart) {
+TEST(FrameworkMetrics, DecisionMetricsAreRegisteredAtStartupButHintMetricsAreNot) {
   SchedulerHarness h;
   EXPECT_TRUE(h.metrics.hasFamily(kPoint));
   EXPECT_TRUE(h.metrics.hasFamily(kPlugin));

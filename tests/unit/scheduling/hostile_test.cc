@@ -1,5 +1,5 @@
-// Pods that the API server accepts and that nobody in their right mind writes: one of them must
-// neither crash the scheduler nor hold up the others.
+// Tests extreme pods that the API server still accepts. Such a pod must neither crash the scheduler
+// nor delay other pods.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -132,7 +132,7 @@ TEST(HostileInput, ObjectsWithoutIdentityAreIgnored) {
   EXPECT_EQ(h.scheduler->nodeCount(), 0U);
 }
 
-TEST(HostileInput, EventsForThingsNeverSeenDoNoHarm) {
+TEST(HostileInput, EventsForUnknownObjectsAreHarmless) {
   SchedulerHarness h;
   h.remove(makePod("never"));
   h.scheduler->handle(scheduling::NodeChange{makeNode("never"), nullptr});
@@ -142,7 +142,7 @@ TEST(HostileInput, EventsForThingsNeverSeenDoNoHarm) {
   EXPECT_EQ(h.settle(), 0);
 }
 
-TEST(HostileInput, ARecreatedPodIsAnotherPod) {
+TEST(HostileInput, ARecreatedPodIsTreatedAsANewPod) {
   SchedulerHarness h;
   h.add(makeNode("n").cpu("1").memory("1Gi"));
   h.scheduler->handle(scheduling::PodChange{nullptr, makePod("a").uid("one").cpu("1").node("n")});

@@ -1,5 +1,5 @@
-// ImageLocality on whole pods. Expected scores were computed by kube-scheduler v1.36.3's own plugin
-// on the same five nodes.
+// Tests ImageLocality with whole pods. The expected scores were computed by the plugin of
+// kube-scheduler v1.36.3 on the same five nodes.
 #include "scheduling/plugins/image_locality/image_locality.h"
 
 #include <gmock/gmock.h>
@@ -37,7 +37,8 @@ std::unique_ptr<Shape> shapeOf(const kubeapi::Pod& pod, int minor = 36) {
       scheduling::shapeSpecOf(pod, true, kubeapi::schedulerFeatures(minor)));
 }
 
-// Five nodes: two with app and one of them with side, two with big, one with data, one with tiny.
+// Node a has the images app and side, b has app and big, c has data, d has none, and e has big and
+// tiny.
 class FiveNodes : public ::testing::Test {
  protected:
   void SetUp() override {
@@ -82,7 +83,7 @@ kubeapi::PodPtr podOf(const Case& c) {
   return std::make_shared<const kubeapi::Pod>(std::move(pod));
 }
 
-TEST_F(FiveNodes, ScoreAsUpstream) {
+TEST_F(FiveNodes, ScoresMatchUpstream) {
   const std::vector<Case> cases = {
       {{}, {"reg.io/app:1"}, {}, {9, 9, 0, 0, 0}},
       {{}, {"side"}, {}, {0, 0, 0, 0, 0}},
@@ -98,14 +99,14 @@ TEST_F(FiveNodes, ScoreAsUpstream) {
   }
 }
 
-TEST_F(FiveNodes, VolumesOfAnImageCountByVersion) {
+TEST_F(FiveNodes, ImageVolumesAreScoredAccordingToTheKubernetesVersion) {
   const auto pod = podOf({{}, {"big:2", "big:2"}, {"reg.io/data"}, {}});
   EXPECT_THAT(scores(*pod, 35), ElementsAre(0, 100, 0, 0, 100)) << "not at all";
   EXPECT_THAT(scores(*pod, 36), ElementsAre(0, 100, 6, 0, 100)) << "not in the divisor";
   EXPECT_THAT(scores(*pod, 37), ElementsAre(0, 79, 4, 0, 79));
 }
 
-TEST_F(FiveNodes, AnImageKeepsTheSizeOfTheFirstNodeUntilTheLastOneIsGone) {
+TEST_F(FiveNodes, AnImageKeepsItsFirstReportedSizeWhileOtherNodesHaveIt) {
   const base::Symbol big("big:2");
   set(withImage(roomy("d"), {"big:2"}, 5));
   EXPECT_EQ(cache_.images().find(big)->bytes, 3000 * kMegabyte);
@@ -119,7 +120,7 @@ TEST_F(FiveNodes, AnImageKeepsTheSizeOfTheFirstNodeUntilTheLastOneIsGone) {
   EXPECT_EQ(cache_.images().find(big), nullptr);
 }
 
-TEST_F(FiveNodes, ScoresAreVoidOnlyWhenTheyCouldHaveChanged) {
+TEST_F(FiveNodes, CachedScoresAreInvalidatedOnlyIfTheyCouldHaveChanged) {
   const auto app = shapeOf(*podOf({{}, {"reg.io/app:1"}, {}, {}}));
   const auto nowhere = shapeOf(*podOf({{}, {"nowhere"}, {}, {}}));
   const auto before = plugin_.epoch(*app);
@@ -137,7 +138,7 @@ TEST_F(FiveNodes, ScoresAreVoidOnlyWhenTheyCouldHaveChanged) {
   EXPECT_NE(plugin_.epoch(*app), six) << "one node less has it";
 }
 
-TEST_F(FiveNodes, NothingOfGoneNodesStays) {
+TEST_F(FiveNodes, ImagesAreForgottenWhenTheirNodesAreRemoved) {
   EXPECT_EQ(cache_.images().size(), 6U);
   for (const char* name : {"a", "b", "c", "d", "e"}) cache_.removeNode(name);
   EXPECT_EQ(cache_.images().size(), 0U);
@@ -149,7 +150,7 @@ TEST_F(FiveNodes, ANameThatANodeListsTwiceCountsOnce) {
   EXPECT_EQ(cache_.images().find("x:1")->bytes, 5);
 }
 
-TEST_F(FiveNodes, WhatANodeMakesUpIsBounded) {
+TEST_F(FiveNodes, TheImageNamesAndSizesThatANodeReportsAreLimited) {
   NodeBuilder node = roomy("d");
   for (std::size_t i = 0; i < 2 * scheduling::ImageStates::kMaxNames; ++i) {
     node = withImage(std::move(node), {"x:" + std::to_string(i), ""}, -1);
@@ -159,7 +160,7 @@ TEST_F(FiveNodes, WhatANodeMakesUpIsBounded) {
   EXPECT_EQ(cache_.images().find("x:0")->bytes, 0);
 }
 
-TEST(PodImages, AreNamedInFull) {
+TEST(PodImages, GetTheTagLatestIfTheyHaveNoTagOrDigest) {
   EXPECT_EQ(fullImageName("app"), "app:latest");
   EXPECT_EQ(fullImageName("app:1"), "app:1");
   EXPECT_EQ(fullImageName("reg:5000/app"), "reg:5000/app:latest");
@@ -185,8 +186,8 @@ HarnessOptions byImages() {
   return options;
 }
 
-// The harness compares every cached score with one computed anew.
-TEST(ImageLocality, PodsFollowTheirImageAsItSpreads) {
+// The harness also compares every cached score with a freshly computed one.
+TEST(ImageLocality, PodsPreferTheNodesThatCurrentlyHaveTheirImage) {
   SchedulerHarness h(byImages());
   for (const char* name : {"a", "b", "c"}) h.add(roomy(name));
   h.add(makePod("first").image("app:1"));
@@ -211,7 +212,7 @@ TEST(ImageLocality, PodsFollowTheirImageAsItSpreads) {
   EXPECT_EQ(h.boundTo("fourth"), "c");
 }
 
-TEST(ImageLocality, ImagesSplitShapesOnlyWhereTheyAreScored) {
+TEST(ImageLocality, DifferentImagesGiveDifferentShapesOnlyIfImagesAreScored) {
   const auto a = scheduling::shapeSpecOf(*makePod("p").image("a").build());
   const auto b = scheduling::shapeSpecOf(*makePod("p").image("b").build());
   EXPECT_EQ(a, b);

@@ -1,4 +1,5 @@
-// Scheduler::inspect: verdicts, reasons, scores and the choice of one pod, without deciding it.
+// Tests Scheduler::inspect, which reports the filter results, scores and selected node for a pod
+// without scheduling it.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -12,7 +13,7 @@ using ::testing::IsEmpty;
 
 NodeBuilder roomy(std::string_view name) { return makeNode(name).cpu("4").memory("8Gi"); }
 
-TEST(Inspection, TellsEveryNodesVerdictWithPluginAndReasons) {
+TEST(Inspection, ReportsEachNodesFilterResultWithPluginAndReasons) {
   SchedulerHarness h;
   h.add(roomy("a"));
   h.add(makeNode("b").cpu("100m").memory("1Mi"));
@@ -40,7 +41,7 @@ TEST(Inspection, GivesRawAndNormalisedScoresOfFeasibleNodes) {
   EXPECT_THAT(found.scores[0].normalised, ElementsAre(100, 0));
 }
 
-TEST(Inspection, SaysWhatUsersWouldReadAndDecidesNothing) {
+TEST(Inspection, ReturnsTheUnschedulableMessageWithoutSideEffects) {
   SchedulerHarness h;
   EXPECT_EQ(h.scheduler->inspect(makePod("p")).message, "no nodes available to schedule pods");
   h.add(makeNode("a").cpu("1").memory("1Gi"));
@@ -51,7 +52,7 @@ TEST(Inspection, SaysWhatUsersWouldReadAndDecidesNothing) {
   EXPECT_THAT(h.events.events, IsEmpty());
 }
 
-TEST(Inspection, NamesWhatIsRefused) {
+TEST(Inspection, NamesTheUnsupportedFeatureOfARefusedPod) {
   SchedulerHarness h;
   h.add(roomy("a"));
   auto pod = std::make_shared<kubeapi::Pod>(*kubeapi::PodPtr(makePod("p")));

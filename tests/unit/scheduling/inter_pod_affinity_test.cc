@@ -1,4 +1,4 @@
-// Affinity between pods, driven through the whole scheduler.
+// Tests inter-pod affinity in a whole scheduler.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -15,7 +15,7 @@ kubeapi::PodAffinityTerm term(const std::function<void(kubeapi::PodAffinityTerm&
   return made;
 }
 
-// Zones a and b: n1, n2 in a, n3 in b.
+// Adds the nodes n1 and n2 in zone a, and n3 in zone b.
 void addThreeNodes(SchedulerHarness& h) {
   for (const char* name : {"n1", "n2", "n3"}) {
     h.add(makeNode(name)
@@ -24,7 +24,7 @@ void addThreeNodes(SchedulerHarness& h) {
   }
 }
 
-TEST(InterPodAffinity, PutsAPodBesideItsFriends) {
+TEST(InterPodAffinity, PlacesAPodInTheZoneOfAMatchingPod) {
   SchedulerHarness h;
   addThreeNodes(h);
   h.add(makePod("db").label("app", "db").node("n3"));
@@ -33,7 +33,7 @@ TEST(InterPodAffinity, PutsAPodBesideItsFriends) {
   EXPECT_EQ(h.boundTo("p"), "n3");
 }
 
-TEST(InterPodAffinity, WaitsForAFriendAndIsWokenByIt) {
+TEST(InterPodAffinity, APendingPodIsRetriedWhenAMatchingPodAppears) {
   SchedulerHarness h;
   addThreeNodes(h);
   h.add(makePod("p").affinity("app=db", "topology.kubernetes.io/zone"));
@@ -49,7 +49,7 @@ TEST(InterPodAffinity, WaitsForAFriendAndIsWokenByIt) {
   EXPECT_THAT(h.boundTo("p"), ::testing::AnyOf("n1", "n2"));
 }
 
-TEST(InterPodAffinity, TheFirstOfASeriesMayGoAnywhereWithTheKey) {
+TEST(InterPodAffinity, TheFirstPodWithSelfAffinityFitsAnyNodeWithTheTopologyKey) {
   SchedulerHarness h;
   h.add(makeNode("bare"));
   h.add(makeNode("n").zone("a"));
@@ -58,7 +58,7 @@ TEST(InterPodAffinity, TheFirstOfASeriesMayGoAnywhereWithTheKey) {
   EXPECT_EQ(h.boundTo("p"), "n");
 }
 
-TEST(InterPodAffinity, AFriendMustMatchAllTerms) {
+TEST(InterPodAffinity, ASinglePodMustMatchAllAffinityTerms) {
   SchedulerHarness h;
   addThreeNodes(h);
   h.add(makePod("a").label("app", "db").node("n1"));
@@ -74,7 +74,7 @@ TEST(InterPodAffinity, AFriendMustMatchAllTerms) {
   EXPECT_EQ(h.boundTo("p"), "n2");
 }
 
-TEST(InterPodAffinity, APodThatOneOfSeveralAntiAffinityTermsSelectsWakesWhenItGoes) {
+TEST(InterPodAffinity, APodIsRetriedWhenAPodMatchingOneAntiAffinityTermIsDeleted) {
   constexpr const char* kHost = "kubernetes.io/hostname";
   SchedulerHarness h;
   h.add(makeNode("n").label(kHost, "n"));
@@ -89,7 +89,7 @@ TEST(InterPodAffinity, APodThatOneOfSeveralAntiAffinityTermsSelectsWakesWhenItGo
   EXPECT_EQ(h.boundTo("p"), "n");
 }
 
-TEST(InterPodAffinity, SpreadsOnePerHostAndSaysWhyItStops) {
+TEST(InterPodAffinity, AntiAffinityPlacesOnePodPerHostAndReportsTheRest) {
   SchedulerHarness h;
   addThreeNodes(h);
   for (int i = 0; i < 4; ++i) {
@@ -103,7 +103,7 @@ TEST(InterPodAffinity, SpreadsOnePerHostAndSaysWhyItStops) {
             "0/3 nodes are available: 3 node(s) didn't match pod anti-affinity rules.");
 }
 
-TEST(InterPodAffinity, ASelectorOfNamespacesMeansThoseThatItSelects) {
+TEST(InterPodAffinity, ANamespaceSelectorMatchesOnlyPodsInTheSelectedNamespaces) {
   SchedulerHarness h;
   h.scheduler->handle(scheduling::ObjectChange<kubeapi::Namespace>{
       nullptr, makeNamespace("prod", {{"env", "prod"}})});
@@ -131,7 +131,7 @@ TEST(InterPodAffinity, TerminatingPodsStillCount) {
   EXPECT_EQ(h.boundTo("p"), "");
 }
 
-TEST(InterPodAffinity, PreferencesOfBothSidesAreWeighed) {
+TEST(InterPodAffinity, PreferredAntiAffinityOfAnExistingPodAffectsTheScore) {
   HarnessOptions options;
   options.profile.at(scheduling::ExtensionPoint::kScore) = {{"InterPodAffinity", 2}};
   SchedulerHarness h(options);
@@ -147,7 +147,7 @@ TEST(InterPodAffinity, PreferencesOfBothSidesAreWeighed) {
   EXPECT_EQ(h.boundTo("p"), "n3");
 }
 
-TEST(InterPodAffinityProfile, AProfileThatDisablesThePluginIgnoresWhatItWouldDo) {
+TEST(InterPodAffinityProfile, AProfileWithoutThePluginIgnoresAffinityTerms) {
   HarnessOptions options;
   disable(options.profile, "InterPodAffinity");
   SchedulerHarness h(options);
@@ -157,7 +157,7 @@ TEST(InterPodAffinityProfile, AProfileThatDisablesThePluginIgnoresWhatItWouldDo)
   EXPECT_EQ(h.boundTo("p"), "n");
 }
 
-// ---- pods kept away by the required anti-affinity of pods that are placed ----
+// ---- required anti-affinity of pods that are already placed ----
 
 struct AwayCase {
   const char* what;
@@ -211,7 +211,7 @@ kubeapi::PodPtr keeper(const kubeapi::PodAffinityTerm& made) {
 
 class KeptAway : public ::testing::TestWithParam<AwayCase> {};
 
-TEST_P(KeptAway, ByRequiredAntiAffinityOfAPlacedPodUntilItGoes) {
+TEST_P(KeptAway, ByRequiredAntiAffinityOfAPlacedPodUntilThatPodIsDeleted) {
   const AwayCase& c = GetParam();
   SchedulerHarness h;
   h.scheduler->handle(scheduling::ObjectChange<kubeapi::Namespace>{
@@ -232,7 +232,7 @@ TEST_P(KeptAway, ByRequiredAntiAffinityOfAPlacedPodUntilItGoes) {
 
 INSTANTIATE_TEST_SUITE_P(Terms, KeptAway, ::testing::ValuesIn(awayCases()));
 
-TEST(KeptAwayPods, WakeWhenTheirLabelsChange) {
+TEST(KeptAwayPods, AreRetriedWhenTheirLabelsChange) {
   SchedulerHarness h;
   h.add(makeNode("n").label("kubernetes.io/hostname", "n"));
   h.add(keeper(term()));
@@ -243,7 +243,7 @@ TEST(KeptAwayPods, WakeWhenTheirLabelsChange) {
   EXPECT_EQ(h.boundTo("p"), "n");
 }
 
-TEST(KeptAwayPods, WakeWhenTheirNamespaceIsRelabelled) {
+TEST(KeptAwayPods, AreRetriedWhenTheirNamespaceIsRelabelled) {
   SchedulerHarness h;
   h.scheduler->handle(scheduling::ObjectChange<kubeapi::Namespace>{
       nullptr, makeNamespace("prod", {{"team", "a"}})});
@@ -258,7 +258,7 @@ TEST(KeptAwayPods, WakeWhenTheirNamespaceIsRelabelled) {
   EXPECT_EQ(h.boundTo("p"), "n");
 }
 
-TEST(KeptAwayPods, StayWhileAnotherPodStillKeepsThemAway) {
+TEST(KeptAwayPods, StayPendingWhileAnotherPodsAntiAffinityStillMatches) {
   SchedulerHarness h;
   h.add(makeNode("n").label("kubernetes.io/hostname", "n"));
   h.add(keeper(term()));

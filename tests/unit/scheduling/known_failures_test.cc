@@ -1,6 +1,6 @@
-// A pod whose like has just failed is not tried. Its condition, event and place in the queue are
-// what an attempt would have given it, and all placements are the same as with an attempt for each
-// pod.
+// The scheduler skips the attempt for a pod if an equivalent pod has just failed. The skipped pod
+// must get the same condition, event and position in the queue as after a real attempt, and all
+// placements must stay the same.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -23,13 +23,13 @@ NodeBuilder host(const std::string& name) {
   return makeNode(name).cpu("4").memory("8Gi").label(kHost, name);
 }
 
-// Attempts that looked at nodes and found none.
+// Returns the number of attempts that evaluated nodes and found none that fits.
 double tried(const SchedulerHarness& h) {
   return h.metrics.value("scheduler_schedule_attempts_total",
                          "result=unschedulable,profile=stowage-scheduler");
 }
 
-// One of a Deployment that wants a node for each replica.
+// Returns a replica of a Deployment whose anti-affinity allows one replica per node.
 PodBuilder replica(int number) {
   auto pod = makePod("replica-" + std::to_string(number)).ns("busy").label("app", "one");
   pod.edit().meta.generation = 1;
@@ -38,7 +38,6 @@ PodBuilder replica(int number) {
 
 class KnownFailuresTest : public ::testing::Test {
  protected:
-  // Attempts that looked at nodes.
   double attempts() const { return tried(h_); }
   std::map<std::string, std::string> conditions() const {
     std::map<std::string, std::string> last;
@@ -48,7 +47,7 @@ class KnownFailuresTest : public ::testing::Test {
   SchedulerHarness h_;
 };
 
-TEST_F(KnownFailuresTest, OfTenReplicasWithoutANodeOneIsTriedAndAllAreToldWhy) {
+TEST_F(KnownFailuresTest, OnlyOneOfTenUnschedulableReplicasIsTriedButAllGetAMessage) {
   h_.add(host("n"));
   h_.add(replica(0));
   h_.settle();
@@ -64,7 +63,7 @@ TEST_F(KnownFailuresTest, OfTenReplicasWithoutANodeOneIsTriedAndAllAreToldWhy) {
   EXPECT_EQ(h_.scheduler->queueCounts().unschedulable, 10U);
 }
 
-TEST_F(KnownFailuresTest, AReplicaThatLeavesGivesItsPlaceToTheOldestThatWaits) {
+TEST_F(KnownFailuresTest, TheOldestPendingReplicaTakesTheNodeOfADeletedOne) {
   h_.add(host("n"));
   h_.add(replica(0));
   h_.settle();
@@ -81,7 +80,7 @@ TEST_F(KnownFailuresTest, AReplicaThatLeavesGivesItsPlaceToTheOldestThatWaits) {
   EXPECT_EQ(attempts(), before + 1) << "replica-2; the others wait with it";
 }
 
-TEST_F(KnownFailuresTest, WhatTheConditionSaysAlreadyIsNotSaidAgainWithinHalfAnHour) {
+TEST_F(KnownFailuresTest, AnUnchangedMessageIsRepeatedAsAnEventOnlyAfterHalfAnHour) {
   h_.add(host("n"));
   h_.add(replica(0));
   h_.settle();
@@ -104,7 +103,7 @@ TEST_F(KnownFailuresTest, WhatTheConditionSaysAlreadyIsNotSaidAgainWithinHalfAnH
   EXPECT_THAT(h_.notes("FailedScheduling"), SizeIs(4)) << "the API server keeps events for an hour";
 }
 
-TEST_F(KnownFailuresTest, APodThatAsksForMoreIsTriedForItsOwnMessageWhenNoPodIsDue) {
+TEST_F(KnownFailuresTest, ALargerPodIsTriedForItsOwnMessageOnceTheQueueIsIdle) {
   h_.add(host("n"));
   const auto big = [](const std::string& name, const char* cpu, const char* memory) {
     auto pod = makePod(name).cpu(cpu).memory(memory);
@@ -125,7 +124,7 @@ TEST_F(KnownFailuresTest, APodThatAsksForMoreIsTriedForItsOwnMessageWhenNoPodIsD
   EXPECT_THAT(conditions()["larger"], HasSubstr("Insufficient memory"));
 }
 
-TEST_F(KnownFailuresTest, ConditionsAreWrittenAlthoughOtherPodsAreAlwaysDue) {
+TEST_F(KnownFailuresTest, ConditionsAreWrittenEvenIfTheQueueIsNeverIdle) {
   h_.add(host("n"));
   h_.add(replica(0));
   h_.settle();
@@ -136,7 +135,7 @@ TEST_F(KnownFailuresTest, ConditionsAreWrittenAlthoughOtherPodsAreAlwaysDue) {
   EXPECT_GT(h_.scheduler->queueCounts().active, 0U) << "pods are still due";
 }
 
-TEST_F(KnownFailuresTest, SkippedPodsGetTheirConditionsAfterThePodBehindThem) {
+TEST_F(KnownFailuresTest, ANewPodIsBoundBeforeSkippedPodsGetTheirConditions) {
   h_.add(host("n"));
   h_.add(replica(0));
   h_.settle();
@@ -147,7 +146,7 @@ TEST_F(KnownFailuresTest, SkippedPodsGetTheirConditionsAfterThePodBehindThem) {
   EXPECT_THAT(h_.status.patches, SizeIs(1));
 }
 
-TEST_F(KnownFailuresTest, ConditionsWaitWhileTheApiServerIsBehind) {
+TEST_F(KnownFailuresTest, ConditionsAreDeferredWhileStatusWritesAreBacklogged) {
   h_.add(host("n"));
   h_.add(replica(0));
   h_.settle();
@@ -162,7 +161,7 @@ TEST_F(KnownFailuresTest, ConditionsWaitWhileTheApiServerIsBehind) {
   EXPECT_THAT(h_.status.patches, SizeIs(3));
 }
 
-TEST_F(KnownFailuresTest, ReplicasThatOnlyTheirNumberTellsApartAreAlikeUntilARuleNamesIt) {
+TEST_F(KnownFailuresTest, ReplicasWithDifferentIndexLabelsAreEquivalentUntilARuleUsesThem) {
   constexpr const char* kIndex = "batch.kubernetes.io/job-completion-index";
   const auto numbered = [&](int i) { return replica(i).label(kIndex, std::to_string(i)); };
   h_.add(host("n"));
@@ -173,7 +172,7 @@ TEST_F(KnownFailuresTest, ReplicasThatOnlyTheirNumberTellsApartAreAlikeUntilARul
   h_.settle();
   EXPECT_EQ(tried(h_), 1);
   h_.advance(30s);
-  // Now somebody keeps number 1 away, and nobody else.
+  // This pod's anti-affinity matches only the replica with index 1.
   h_.add(makePod("keeper").ns("busy").antiAffinity(std::string(kIndex) + "=1", kHost).node("n"));
   h_.remove(replica(0));
   h_.settle();
@@ -181,7 +180,7 @@ TEST_F(KnownFailuresTest, ReplicasThatOnlyTheirNumberTellsApartAreAlikeUntilARul
   EXPECT_EQ(h_.boundTo("replica-2"), "n");
 }
 
-TEST_F(KnownFailuresTest, ANominatedPodMayTellReplicasApartToo) {
+TEST_F(KnownFailuresTest, ANominatedPodsAntiAffinityAlsoDistinguishesReplicas) {
   constexpr const char* kIndex = "batch.kubernetes.io/job-completion-index";
   h_.add(host("n"));
   auto nominated = makePod("nominated").ns("busy").scheduler("other").nominated("n");
@@ -192,7 +191,7 @@ TEST_F(KnownFailuresTest, ANominatedPodMayTellReplicasApartToo) {
   EXPECT_EQ(h_.boundTo("replica-2"), "n");
 }
 
-TEST(KnownFailuresAndPreemption, EachOfSeveralPreemptorsThatAreAlikeGetsRoomOfItsOwn) {
+TEST(KnownFailuresAndPreemption, EachEquivalentPreemptorIsTriedUntilOneFindsNoVictims) {
   HarnessOptions options;
   options.preemption = true;
   SchedulerHarness h(options);
@@ -210,7 +209,7 @@ TEST(KnownFailuresAndPreemption, EachOfSeveralPreemptorsThatAreAlikeGetsRoomOfIt
   EXPECT_EQ(tried(h), 3) << "two make room, one finds none, and two are like that one";
 }
 
-// ---- what makes a pod another one ----
+// ---- differences that make pods not equivalent ----
 
 struct Case {
   const char* what;
@@ -220,8 +219,9 @@ void PrintTo(const Case& c, std::ostream* out) { *out << c.what; }
 
 class AnotherPod : public ::testing::TestWithParam<Case> {};
 
-// The change lets it fit, or not: what is known of replica 1 must not decide.
-TEST_P(AnotherPod, IsTried) {
+// The changed pod needs its own attempt, whether or not it fits. The failure of replica 1 must not
+// be reused for it.
+TEST_P(AnotherPod, IsTriedIfItDiffersFromThePodThatFailed) {
   SchedulerHarness h;
   h.add(host("n"));
   h.add(replica(0).hostPort(80));
@@ -252,12 +252,12 @@ INSTANTIATE_TEST_SUITE_P(
         Case{"node selector", [](PodBuilder& pod) { pod.nodeSelector(kHost, "n"); }},
         Case{"nominated node", [](PodBuilder& pod) { pod.nominated("n"); }}));
 
-// ---- with and without: the same placements ----
+// ---- placements are the same with and without skipping ----
 
-// Two schedulers live through the same random history; one of them tries every pod. Pods that are
-// not replicas of each other have a label of their own: where a pod waits because a smaller one has
-// failed, its own attempt comes later, and what it then sees may wake it at another time.
-// soak_test.cc has such pods.
+// Two schedulers receive the same random changes, and only one of them skips known failures. Pods
+// that are not replicas of each other get distinct labels. Otherwise a pod could be deferred
+// because a smaller pod has failed, and its later attempt could change when it is requeued.
+// soak_test.cc covers such pods.
 class Twins {
  public:
   explicit Twins(std::uint64_t seed)

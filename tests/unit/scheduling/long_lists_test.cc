@@ -1,5 +1,6 @@
-// Pods with long lists in their rules: what is refused, what placed pods with them cost others, and
-// that nothing of them is left when they are gone. Counted in entries, never in time.
+// Tests pods with long lists in their affinity and spread rules: when they are refused, how much
+// memory they use once placed, and that it is freed afterwards. Costs are counted in entries, not
+// measured in time.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -38,7 +39,7 @@ NodeBuilder host(std::string_view name) {
   return makeNode(name).cpu("8").memory("8Gi").label(kHost, name);
 }
 
-// ---- the limit ----
+// ---- the limit on entries ----
 
 struct Case {
   const char* list;
@@ -132,11 +133,11 @@ TEST(LongListTest, AllListsCountTogether) {
   EXPECT_EQ(entries.spread, 10U);
 }
 
-// ---- what is kept ----
+// ---- cached predicates ----
 
 class KeptPredicates : public ::testing::Test {
  protected:
-  // A pod that asks about a predicate comes, is tried, and is gone.
+  // Counts the pods that match a term, as the scheduling attempt of a short-lived pod would.
   void ask(const kubeapi::PodAffinityTerm& term) {
     counters_.count({{scheduling::podTermOf(term, "default")}, false});
   }
@@ -144,7 +145,7 @@ class KeptPredicates : public ::testing::Test {
   PodCounters counters_{namespaces_, [](const PodTerm&, const PodCounters::Visit&) {}};
 };
 
-TEST_F(KeptPredicates, LongOnesAreNotKeptBeyondThoseOfOnePod) {
+TEST_F(KeptPredicates, LongPredicatesHaveACombinedLimit) {
   for (int i = 0; i < 200; ++i) {
     ask(away("a" + std::to_string(i), names("ns-" + std::to_string(i) + "-", 5000)));
   }
@@ -152,13 +153,13 @@ TEST_F(KeptPredicates, LongOnesAreNotKeptBeyondThoseOfOnePod) {
   EXPECT_LE(counters_.size(), 3U);
 }
 
-TEST_F(KeptPredicates, LongOnesDoNotPushOutOrdinaryOnes) {
+TEST_F(KeptPredicates, LongPredicatesDoNotEvictShortOnes) {
   for (int i = 0; i < 1000; ++i) ask(away("app-" + std::to_string(i)));
   for (int i = 0; i < 50; ++i) ask(away("long", names(std::to_string(i) + "-", 9000)));
   EXPECT_EQ(counters_.size(), 1001U);
 }
 
-TEST_F(KeptPredicates, OnesOfMiddlingLengthAreLimitedTogether) {
+TEST_F(KeptPredicates, ShortPredicatesHaveACombinedLimit) {
   for (int i = 0; i < 4096; ++i) {
     ask(away("a", names("ns-" + std::to_string(i) + "-", PodCounters::kMaxShortLength - 1)));
   }
@@ -179,7 +180,7 @@ std::vector<base::Symbol> withDefault(std::size_t count) {
   return namespaces;
 }
 
-TEST(PlacedPodWithALongList, KeepsOthersAwayInOnePlaceOfTheIndexUntilItIsGone) {
+TEST(PlacedPodWithALongList, UsesOneIndexEntryThatIsRemovedWithThePod) {
   scheduling::ClusterCache cache;
   cache.setNode(host("n"));
   const auto pod = keeper(away("web", withDefault(5000)));
@@ -196,7 +197,7 @@ TEST(PlacedPodWithALongList, KeepsOthersAwayInOnePlaceOfTheIndexUntilItIsGone) {
   EXPECT_EQ(terms.size() + terms.places(), 0U);
 }
 
-TEST(PlacedPodWithALongList, DoesNotCountBeyondTheLimit) {
+TEST(PlacedPodWithALongList, IsNotIndexedIfItExceedsTheLimit) {
   scheduling::ClusterCache cache;
   cache.setNode(host("n"));
   const auto pod = keeper(away("web", withDefault(kMaxRuleEntries + 1)));
@@ -206,7 +207,7 @@ TEST(PlacedPodWithALongList, DoesNotCountBeyondTheLimit) {
   EXPECT_TRUE(cache.consistent());
 }
 
-// ---- long lists are looked up, short ones are looked through: both say the same ----
+// ---- searching a sorted list gives the same result as scanning the original ----
 
 TEST(SortedLists, SelectTheSamePodsAsTheTermItself) {
   base::Rng rng(7);

@@ -1,4 +1,5 @@
-// The scheduling thread: hand-over from other threads, standby, orderly stop. Run under TSan too.
+// Tests the scheduling thread: input from other threads, standby mode and graceful shutdown. These
+// tests also run under TSan.
 #include "scheduling/loop.h"
 
 #include <gtest/gtest.h>
@@ -18,7 +19,7 @@ namespace {
 using namespace std::chrono_literals;
 using namespace scheduling;
 
-// Answers every bind from a thread of its own, once it is told to.
+// Records bind requests from the scheduling thread, so that the test's thread can answer them.
 class ThreadedBinder final : public Binder {
  public:
   bool bind(const BindRequest& request) override {
@@ -27,7 +28,7 @@ class ThreadedBinder final : public Binder {
     changed_.notify_all();
     return true;
   }
-  // Waits until `count` binds were asked for.
+  // Waits until `count` binds have been requested.
   bool waitFor(std::size_t count) {
     std::unique_lock lock(mutex_);
     return changed_.wait_for(lock, 20s, [&] { return requests_.size() >= count; });
@@ -95,8 +96,9 @@ TEST_F(LoopTest, AppliesInputButDecidesNothingAsAStandby) {
   EXPECT_TRUE(binder_.waitFor(100));
 }
 
-// Only a decision clears the timer of a PodGroup's status.
-TEST_F(LoopTest, ALeaderDoesNotSpinBeforeItsFirstLists) {
+// Only a scheduling pass clears the timer for a PodGroup's status. Before the caches have synced,
+// that expired timer must not keep waking the loop.
+TEST_F(LoopTest, ALeaderDoesNotSpinBeforeItsCachesHaveSynced) {
   struct CountingClock final : base::Clock {
     [[nodiscard]] base::SteadyTime now() const override {
       ++reads;
@@ -123,12 +125,12 @@ TEST_F(LoopTest, ALeaderDoesNotSpinBeforeItsFirstLists) {
   SchedulingLoop loop(scheduler, clock, base::nullMetricSink(), long_sleep);
   loop.setDeciding(true);
   const std::jthread thread([&](const std::stop_token& stop) { loop.run(stop); });
-  // The time in which a spinning loop would read the clock many thousand times.
+  // A spinning loop would read the clock thousands of times in this period.
   clock.real.sleepFor(100ms, {});
   EXPECT_LT(clock.reads, 100);
 }
 
-TEST_F(LoopTest, WaitsForTheFirstListsEvenWhenLeading) {
+TEST_F(LoopTest, ALeaderSchedulesOnlyAfterItsCachesHaveSynced) {
   loop_->setDeciding(true);
   start();
   pushBurst(10);
@@ -141,7 +143,7 @@ TEST_F(LoopTest, WaitsForTheFirstListsEvenWhenLeading) {
   EXPECT_TRUE(loop_->synced());
 }
 
-TEST_F(LoopTest, EndsOnceEveryBindHasItsAnswer) {
+TEST_F(LoopTest, StopsOnceEveryBindHasBeenAnswered) {
   makeLoop(60s);
   loop_->setDeciding(true);
   start();
@@ -172,7 +174,7 @@ TEST_F(LoopTest, DecidesNothingMoreAfterStop) {
   EXPECT_EQ(binder_.requests().size(), 1U);
 }
 
-TEST_F(LoopTest, TellsHowManyBindsItLeavesWithoutAnswer) {
+TEST_F(LoopTest, ReturnsTheNumberOfUnansweredBindsWhenItStops) {
   loop_->setDeciding(true);
   start();
   pushBurst(2);
@@ -183,14 +185,14 @@ TEST_F(LoopTest, TellsHowManyBindsItLeavesWithoutAnswer) {
   EXPECT_EQ(left_, 2U);
 }
 
-TEST_F(LoopTest, APushThatWaitsForRoomEndsWithItsStopToken) {
+TEST_F(LoopTest, APushIntoAFullInboxIsCancelledByItsStopToken) {
   std::stop_source stop;
   for (int i = 0; i < 16; ++i) push(CachesSynced{});
   std::jthread pusher([&] { EXPECT_FALSE(loop_->push(CachesSynced{}, stop.get_token())); });
   stop.request_stop();
 }
 
-TEST_F(LoopTest, BeatsWhenNothingHappens) {
+TEST_F(LoopTest, UpdatesItsHeartbeatWhileIdle) {
   EXPECT_EQ(loop_->sinceBeat(), base::Duration::zero());
   start();
   inspect<int>([](Scheduler&) { return 0; });

@@ -1,5 +1,6 @@
-// Texts of FailedScheduling, byte for byte as kube-scheduler v1.36.3 writes them up to the
-// preemption part. Source: framework/types.go FitError and the plugins' ErrReason constants.
+// The FailedScheduling messages must match those of kube-scheduler v1.36.3 byte for byte, except
+// for the part about preemption. Source: FitError in framework/types.go, and the plugins' ErrReason
+// constants.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -206,7 +207,7 @@ TEST(FitErrorMessage, HasNoDotWithoutReasons) {
   EXPECT_EQ(scheduling::fitErrorMessage(3, scheduling::ReasonCounts{}), "0/3 nodes are available:");
 }
 
-TEST(Messages, CountManyExtendedResourcesBeyondTheReasonBits) {
+TEST(Messages, NameEveryInsufficientResourceEvenWithAHundredResources) {
   SchedulerHarness h;
   auto node = makeNode("n").cpu("4");
   auto pod = makePod("p");

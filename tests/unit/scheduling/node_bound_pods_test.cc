@@ -1,4 +1,5 @@
-// Packing leaves room for the pods that can run on only one node.
+// A node-bound pod can run on only one node, for example because of a local volume. These tests
+// check that Packing leaves capacity for it on that node, including while it is not running.
 #include <fmt/format.h>
 
 #include "kubeapi/decode.h"
@@ -59,7 +60,8 @@ class NodeBoundPods : public PackingCluster {
   std::string nodeFor(const PodBuilder& pod) {
     return harness().scheduler->inspect(pod.build(), {}).chosen.str();
   }
-  // Returns the millicores of the largest pod that takes no room on `home`, in steps of 250.
+  // Returns the millicores of the largest other pod that is still placed on `home`, in steps of
+  // 250.
   int openToOthers() {
     for (int millicores = 250;; millicores += 250) {
       const auto found = harness().scheduler->inspect(
@@ -74,12 +76,12 @@ TEST_F(NodeBoundPods, ARunningPodKeepsAQuarterOfItsRequestsFree) {
   EXPECT_EQ(openToOthers(), 4500);
 }
 
-TEST_F(NodeBoundPods, TheRoomKeepsNoPodPending) {
+TEST_F(NodeBoundPods, OtherPodsUseTheReservedCapacityRatherThanStayPending) {
   harness().see(statefulSet("2"));
   EXPECT_EQ(place(15, wanting(1000)), (PodsByNode{{"home", 7}, {"other", 8}}));
 }
 
-TEST_F(NodeBoundPods, AStoppedStatefulSetKeepsRoomUntilItOrItsClaimIsDeleted) {
+TEST_F(NodeBoundPods, AStoppedStatefulSetReservesCapacityUntilItOrItsClaimIsDeleted) {
   harness().see(statefulSet("2"));
   EXPECT_EQ(openToOthers(), 4500);
   harness().see(statefulSet("4"));
@@ -94,19 +96,19 @@ TEST_F(NodeBoundPods, AStoppedStatefulSetKeepsRoomUntilItOrItsClaimIsDeleted) {
   EXPECT_EQ(openToOthers(), 7000);
 }
 
-TEST_F(NodeBoundPods, ASidecarThatTheTemplateLacksCountsToo) {
+TEST_F(NodeBoundPods, AnInjectedSidecarCountsTowardsTheReservedCapacity) {
   harness().see(statefulSet("2"));
   harness().add(database("StatefulSet", 3000).claim("data-db-0"));
   harness().remove(harness().seen("db-0"));
   EXPECT_EQ(openToOthers(), 3250);
 }
 
-TEST_F(NodeBoundPods, ATemplateThatCanNeverFitKeepsNoRoom) {
+TEST_F(NodeBoundPods, ATemplateThatCanNeverFitReservesNothing) {
   harness().see(statefulSet("9"));
   EXPECT_EQ(openToOthers(), 7000);
 }
 
-TEST_F(NodeBoundPods, TheNewestRevisionOfADeploymentDecidesAndMaySurge) {
+TEST_F(NodeBoundPods, ADeploymentReservesForItsNewestRevisionAndItsSurgePod) {
   harness().see(revision(9, "4", 1));
   harness().see(revision(10, "2", 1));
   EXPECT_EQ(openToOthers(), 4500);
@@ -128,18 +130,18 @@ TEST_F(NodeBoundPods, ThePodOfAnOperatorIsRememberedUntilItsClaimIsDeleted) {
   EXPECT_TRUE(harness().scheduler->avoidedNodes().departed.empty());
 }
 
-TEST_F(NodeBoundPods, ABackupJobDoesNotStandInForTheStoppedPod) {
+TEST_F(NodeBoundPods, ABackupJobWithTheSameClaimDoesNotEndTheReservation) {
   harness().see(statefulSet("2"));
   harness().add(database("Job", 500).claim("data-db-0"));
   EXPECT_EQ(openToOthers(), 4000);
 }
 
-TEST_F(NodeBoundPods, APodThatSelectsAHostDoesNotKeepAllOfIt) {
+TEST_F(NodeBoundPods, APodThatSelectsAHostDoesNotReserveTheWholeNode) {
   harness().add(database("StatefulSet").nodeSelector(kHost, "home"));
   EXPECT_EQ(openToOthers(), 4500);
 }
 
-TEST_F(NodeBoundPods, AVolumeBindsAPodWhileOnlyOneNodeCanUseIt) {
+TEST_F(NodeBoundPods, APodIsNodeBoundWhileOnlyOneNodeCanUseItsVolume) {
   harness().see(makeVolume("pv").usableFrom("disk", {"fast"}));
   harness().add(database("StatefulSet").claim("data-db-0"));
   EXPECT_EQ(openToOthers(), 4500);
@@ -169,7 +171,7 @@ TEST_F(NodeBoundPods, TheHostPortOfAnAbsentPodStaysFree) {
   EXPECT_EQ(nodeFor(wanting(100, "web").owner("Job", "web").hostPort(81)), "home");
 }
 
-TEST_F(NodeBoundPods, ANewLocalVolumeNeedsRoomAndPrefersAnotherNodeInUse) {
+TEST_F(NodeBoundPods, APodWithANewLocalVolumePrefersANodeWithoutNodeBoundPods) {
   harness().see(makeClass("local-path").waits());
   harness().see(makeClaim("new").cls("local-path"));
   const auto next = [](int millicores) {
@@ -185,7 +187,7 @@ TEST_F(NodeBoundPods, ANewLocalVolumeNeedsRoomAndPrefersAnotherNodeInUse) {
   EXPECT_EQ(nodeFor(next(1000)), "home");
 }
 
-TEST_F(NodeBoundPods, TheRebalancerChecksTheRoomAgainBeforeAMove) {
+TEST_F(NodeBoundPods, TheRebalancerChecksTheReservationAgainBeforeAMove) {
   harness().add(wanting(5000, "web").uid("web").owner("ReplicaSet", "web").node("other"));
   const std::vector<scheduling::PlannedMove> moves = {{"web", "home", "stowage-scheduler"}};
   EXPECT_EQ(harness().scheduler->moves().reserve("other", moves), "");
@@ -194,14 +196,14 @@ TEST_F(NodeBoundPods, TheRebalancerChecksTheRoomAgainBeforeAMove) {
             "pod default/web: the free capacity of home is left for pods that can run only there");
 }
 
-TEST_F(NodeBoundPods, APreferenceForTheNodeEndsWhereTheRoomBegins) {
+TEST_F(NodeBoundPods, APreferredNodeIsFilledOnlyUpToTheReservedCapacity) {
   harness().see(statefulSet("2"));
   EXPECT_EQ(
       place(7, wanting(1000).preferNode(100, "disk", kubeapi::SelectorOperator::kIn, {"fast"})),
       (PodsByNode{{"home", 4}, {"other", 3}}));
 }
 
-TEST_F(NodeBoundPods, AnotherWorkloadWithTheSameLabelsDoesNotStandInForTheStoppedPod) {
+TEST_F(NodeBoundPods, AnotherWorkloadWithTheSameLabelsDoesNotEndTheReservation) {
   harness().see(statefulSet("2"));
   harness().add(wanting(500, "proxy").label("app", "db").owner("ReplicaSet", "proxy").node("home"));
   EXPECT_EQ(openToOthers(), 4000);

@@ -18,7 +18,7 @@ class PackingCluster : public ::testing::Test {
  protected:
   static constexpr const char* kGpu = "nvidia.com/gpu";
 
-  // To be changed before the first node.
+  // Changes take effect only if they are made before the first node is added.
   scheduling::PackingArgs& args() { return options_.profile.args.edit<scheduling::PackingArgs>(); }
   SchedulerHarness& harness() {
     if (harness_ == nullptr) harness_ = std::make_unique<SchedulerHarness>(options_);
@@ -36,7 +36,7 @@ class PackingCluster : public ::testing::Test {
   void run(int millicores, const std::string& node) {
     harness().add(wanting(millicores, "running-" + std::to_string(++pods_)).node(node));
   }
-  // Pods of a new controller. Those that wait count for the node "".
+  // Schedules pods of a new controller and counts them by node. Pending pods are counted under "".
   PodsByNode place(int count, PodBuilder pod, const char* controller = "Job") {
     pod.owner(controller, "workload-" + std::to_string(++pods_));
     PodsByNode placed;

@@ -18,14 +18,14 @@ TEST_F(PackingImages, AnEmptyNodeWithTheImageWinsInAnyZone) {
   EXPECT_EQ(deploy(1, server().request(kGpu, "1")), (PodsByNode{{"b", 1}}));
 }
 
-TEST_F(PackingImages, SoDoesAnEqualNodeInUse) {
+TEST_F(PackingImages, AUsedNodeWithTheImageWinsOverAnEqualOne) {
   add(sized("a", 8));
   add(withModel("b", 8));
   for (const char* node : {"a", "b"}) run(2000, node);
   EXPECT_EQ(place(1, server()), (PodsByNode{{"b", 1}}));
 }
 
-TEST_F(PackingImages, TheImageNeverRaisesTheBill) {
+TEST_F(PackingImages, TheImageNeverOutweighsAHigherCost) {
   add(withModel("large", 16));
   add(sized("small", 8));
   EXPECT_EQ(place(1, server()), (PodsByNode{{"small", 1}}));
@@ -33,7 +33,7 @@ TEST_F(PackingImages, TheImageNeverRaisesTheBill) {
   EXPECT_EQ(place(1, server()), (PodsByNode{{"small", 1}}));
 }
 
-TEST_F(PackingImages, ReplicasStayApart) {
+TEST_F(PackingImages, TheImageDoesNotOutweighTheSpreadingOfReplicas) {
   add(withModel("a", 8));
   add(sized("b", 8));
   harness().add(wanting(1000, "other").owner("ReplicaSet", "other").node("b"));

@@ -20,7 +20,7 @@ kubeapi::PodPtr owned(const kubeapi::PodPtr& pod, const char* kind) {
   return copy;
 }
 
-TEST(PackingMetrics, PodsThatComeWithANodeDoNotMakeItUsed) {
+TEST(PackingMetrics, ANodeWithOnlyDaemonSetOrStaticPodsCountsAsEmpty) {
   ClusterCache cache;
   for (const char* name : {"a", "b", "c"}) cache.setNode(makeNode(name).cpu("4"));
   cache.setPlaced(owned(makePod("agent-a").cpu("1").node("a"), "DaemonSet"));
@@ -35,7 +35,7 @@ TEST(PackingMetrics, PodsThatComeWithANodeDoNotMakeItUsed) {
   EXPECT_EQ(report.empty.requested[3], 2);
 }
 
-TEST(PackingMetrics, CostIsCoresAndAnEighthOfTheGibAnd32ForEachGpu) {
+TEST(PackingMetrics, CostIsOnePerCoreAnEighthPerGibAnd32PerGpu) {
   ClusterCache cache;
   cache.setNode(makeNode("used").cpu("4").memory("16Gi").allocatable("nvidia.com/gpu", "2"));
   cache.setNode(makeNode("empty").cpu("2").memory("8Gi"));
@@ -44,8 +44,9 @@ TEST(PackingMetrics, CostIsCoresAndAnEighthOfTheGibAnd32ForEachGpu) {
   EXPECT_DOUBLE_EQ(packingOf(cache).empty.cost, 3);
 }
 
-// An average pod asks for 2 cores and 3 Gi: "full" has cores to spare, but not the memory.
-TEST(PackingMetrics, RoomIsStrandedWhereSomethingElseIsUsedUp) {
+// The average pod requests 2 cores and 3 GiB. Node "full" has free cores, but too little memory for
+// such a pod.
+TEST(PackingMetrics, CapacityIsStrandedIfAnotherResourceIsExhausted) {
   ClusterCache cache;
   cache.setNode(makeNode("full").cpu("8").memory("6Gi"));
   cache.setNode(makeNode("roomy").cpu("8").memory("16Gi"));
@@ -57,7 +58,7 @@ TEST(PackingMetrics, RoomIsStrandedWhereSomethingElseIsUsedUp) {
   EXPECT_EQ(report.stranded[1], 0);
 }
 
-TEST(PackingMetrics, AnOvercommittedNodeStrandsNothingOfWhatItLacks) {
+TEST(PackingMetrics, AnOvercommittedResourceIsNeverStranded) {
   ClusterCache cache;
   cache.setNode(makeNode("n").cpu("1").memory("4Gi"));
   cache.setPlaced(makePod("a").cpu("3").memory("1Gi").node("n"));

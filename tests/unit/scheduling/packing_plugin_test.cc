@@ -1,4 +1,4 @@
-// Packing in ordinary clusters, through the whole scheduler.
+// Tests the Packing plugin in a whole scheduler, on typical clusters.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -22,26 +22,26 @@ INSTANTIATE_TEST_SUITE_P(Modes, PackingInBothModes,
                          ::testing::Values(placement::PackingMode::kConsolidate,
                                            placement::PackingMode::kPack));
 
-TEST_P(PackingInBothModes, PodsWithoutGpusLeaveThemUsableBeforeAnyGpuPodHasCome) {
+TEST_P(PackingInBothModes, PodsWithoutGpusAvoidGpuNodesBeforeAnyGpuPodExists) {
   add(sized("gpu", 32).allocatable(kGpu, "4"));
   for (const char* name : {"a", "b"}) add(sized(name, 16));
   EXPECT_EQ(deploy(14, wanting(2000)).count("gpu"), 0U);
   EXPECT_EQ(deploy(4, wanting(4000).request(kGpu, "1")), (PodsByNode{{"gpu", 4}}));
 }
 
-TEST_P(PackingInBothModes, PodsOfOneGpuLeaveWholeNodesFree) {
+TEST_P(PackingInBothModes, SingleGpuPodsArePackedSoThatWholeNodesStayFree) {
   for (const char* name : {"a", "b", "c", "d"})
     add(makeNode(name).cpu("96").memory("1024Gi").allocatable(kGpu, "8"));
   EXPECT_EQ(deploy(16, wanting(4000).request(kGpu, "1")), (PodsByNode{{"a", 8}, {"b", 8}}));
 }
 
-TEST_P(PackingInBothModes, APodOfOneGpuTakesTheSmallGpuNode) {
+TEST_P(PackingInBothModes, ASingleGpuPodTakesTheSmallGpuNode) {
   for (const char* name : {"eight-a", "eight-b"}) add(sized(name, 96).allocatable(kGpu, "8"));
   for (const char* name : {"one-a", "one-b"}) add(sized(name, 8).allocatable(kGpu, "1"));
   EXPECT_EQ(place(1, wanting(4000).request(kGpu, "1")), (PodsByNode{{"one-a", 1}}));
 }
 
-TEST_F(PackingCluster, SharedGpusAreScarceAndNetworkInterfacesAreNot) {
+TEST_F(PackingCluster, SharedGpusCountAsScarceButNetworkInterfacesDoNot) {
   for (const char* name : {"a", "b", "c"})
     add(sized(name, 8).allocatable("nvidia.com/gpu.shared", "4"));
   add(sized("plain", 8));
@@ -50,7 +50,7 @@ TEST_F(PackingCluster, SharedGpusAreScarceAndNetworkInterfacesAreNot) {
   EXPECT_EQ(place(1, wanting(200)), (PodsByNode{{"in-use", 1}}));
 }
 
-TEST_F(PackingCluster, PodsThatNeedMemoryOpenNodesThatHaveIt) {
+TEST_F(PackingCluster, MemoryHeavyPodsGoToMemoryHeavyNodes) {
   for (int i = 0; i < 6; ++i) add(makeNode("c" + std::to_string(i)).cpu("8").memory("16Gi"));
   for (int i = 0; i < 6; ++i) add(makeNode("r" + std::to_string(i)).cpu("8").memory("64Gi"));
   EXPECT_EQ(place(12, makePod("").cpu("1").memory("7Gi")), (PodsByNode{{"r0", 8}, {"r1", 4}}));
@@ -62,7 +62,7 @@ TEST_P(PackingInBothModes, SmallPodsLeaveTheOnlyLargeNodeFree) {
   EXPECT_EQ(deploy(16, wanting(1000)).count("large"), 0U);
 }
 
-TEST_P(PackingInBothModes, ALabelThatFewNodesHaveIsScarceBeforeAnyPodHasSelectedIt) {
+TEST_P(PackingInBothModes, NodesWithARareLabelAreKeptFreeBeforeAnyPodSelectsIt) {
   add(sized("special", 8).label("pool", "special"));
   for (int i = 0; i < 9; ++i) add(sized("n" + std::to_string(i), 8));
   EXPECT_EQ(place(32, wanting(1000)).count("special"), 0U);
@@ -84,7 +84,7 @@ TEST_F(PackingCluster, ANodeWithOnlyDaemonSetAndStaticPodsIsEmpty) {
   EXPECT_EQ(place(2, wanting(500)), (PodsByNode{{"in-use", 2}}));
 }
 
-TEST_F(PackingCluster, ContainersWithoutRequestsKeepNoPodWithRequestsOffANode) {
+TEST_F(PackingCluster, ContainersWithoutRequestsDoNotMakeANodeLookFull) {
   for (const std::string name : {"a", "b", "c", "d", "e", "f"}) {
     add(makeNode(name).cpu("1930m").memory("8Gi"));
     PodBuilder agent = makePod("agent-" + name).owner("DaemonSet", "agent").node(name);
@@ -94,7 +94,7 @@ TEST_F(PackingCluster, ContainersWithoutRequestsKeepNoPodWithRequestsOffANode) {
   EXPECT_THAT(place(12, wanting(450)), ::testing::SizeIs(3));
 }
 
-TEST_F(PackingCluster, TerminatingPodsDoNotAttract) {
+TEST_F(PackingCluster, TerminatingPodsDoNotAttractNewPodsToTheirNode) {
   for (const char* name : {"drained", "stays"}) add(sized(name, 8));
   run(6000, "drained");
   run(1000, "stays");
@@ -119,7 +119,7 @@ TEST_F(PackingCluster, AReplacementAvoidsTheNodeFromWhichPodsAreEvicted) {
   EXPECT_EQ(place(1, wanting(1000)), (PodsByNode{{"stays", 1}}));
 }
 
-TEST_F(PackingCluster, AnEvictionSendsNoPodToAnEmptierOrAGpuNode) {
+TEST_F(PackingCluster, AvoidingANodeWithEvictionsNeverSelectsAnEmptierOrGpuNode) {
   for (const char* name : {"a", "idle", "empty"}) add(sized(name, 16));
   add(sized("gpu", 32).allocatable(kGpu, "2"));
   for (int i = 0; i < 6; ++i) run(1000, "a");
@@ -129,7 +129,7 @@ TEST_F(PackingCluster, AnEvictionSendsNoPodToAnEmptierOrAGpuNode) {
   EXPECT_EQ(place(1, wanting(1000)), (PodsByNode{{"a", 1}}));
 }
 
-TEST_F(PackingCluster, AnEvictionPutsNoReplicasTogether) {
+TEST_F(PackingCluster, AvoidingANodeWithEvictionsDoesNotPutReplicasTogether) {
   for (const char* name : {"a", "b"}) add(sized(name, 16));
   for (int i = 0; i < 6; ++i) run(1000, "a");
   run(7000, "b");
@@ -158,7 +158,7 @@ TEST_P(PackingInBothModes, SpareCapacityLeavesNoGpuIdle) {
   EXPECT_EQ(place(4, wanting(3800).request(kGpu, "1")), (PodsByNode{{"a", 4}}));
 }
 
-TEST_F(PackingCluster, SpareCapacityGivesALargePodNoLargerNode) {
+TEST_F(PackingCluster, SpareCapacityDoesNotSendALargePodToALargerNode) {
   args().spare_capacity_percent = 10;
   add(sized("huge", 64));
   add(sized("small", 4));
@@ -175,13 +175,13 @@ TEST_F(PackingCluster, SpareCapacityIsUsedBeforeAPoolThatRunsShort) {
   EXPECT_EQ(place(1, wanting(1000)), (PodsByNode{{"other", 1}}));
 }
 
-TEST_F(PackingCluster, NodesThatReserveALittleMoreCostTheSameForTheChoiceOfAZone) {
+TEST_F(PackingCluster, NearlyEqualNodesCostTheSameWhenAZoneIsChosen) {
   for (const char* name : {"a1", "a2"}) add(makeNode(name).cpu("8").memory("32000Mi").zone("a"));
   add(makeNode("b1").cpu("8").memory("32700Mi").zone("b"));
   EXPECT_EQ(deploy(2, makePod("").cpu("1").memory("1Gi")), (PodsByNode{{"a1", 1}, {"b1", 1}}));
 }
 
-TEST_F(PackingCluster, ANodeThatIsOpenedAnywayIsInTheZoneThatLacksCapacity) {
+TEST_F(PackingCluster, AnEmptyNodeIsTakenFromTheZoneThatLacksCapacity) {
   for (const std::string name : {"a1", "a2", "a3", "b1", "b2", "b3"})
     add(sized(name, 4).zone(name.substr(0, 1)));
   EXPECT_EQ(deploy(2, wanting(1000)), (PodsByNode{{"a1", 1}, {"b1", 1}}));
@@ -190,14 +190,14 @@ TEST_F(PackingCluster, ANodeThatIsOpenedAnywayIsInTheZoneThatLacksCapacity) {
   EXPECT_EQ(place(1, wanting(3000)), (PodsByNode{{"b2", 1}}));
 }
 
-TEST_F(PackingCluster, TheLastLargeNodesAreAlsoOpenedInSeveralZones) {
+TEST_F(PackingCluster, ScarceLargeNodesAreAlsoTakenFromSeveralZones) {
   for (int i = 0; i < 30; ++i) add(sized("small" + std::to_string(i), 2).zone(i < 15 ? "a" : "b"));
   for (const std::string name : {"a1", "a2", "b1", "b2"})
     add(sized(name, 16).zone(name.substr(0, 1)));
   EXPECT_EQ(deploy(2, wanting(4000)), (PodsByNode{{"a1", 1}, {"b1", 1}}));
 }
 
-TEST_F(PackingCluster, NoDearerNodeIsOpenedForAZone) {
+TEST_F(PackingCluster, NoMoreExpensiveNodeIsUsedToReachAnotherZone) {
   args().prices.instance_types = {{"cheap", 0.3}, {"dear", 0.4}};
   const char* type = "node.kubernetes.io/instance-type";
   for (const char* name : {"a1", "a2"}) add(sized(name, 4).zone("a").label(type, "cheap"));
@@ -214,7 +214,7 @@ TEST_F(PackingCluster, SoftSpreadingIsKeptAmongNodesInUse) {
   EXPECT_EQ(deploy(24, pod), (PodsByNode{{"x", 8}, {"y", 8}, {"z", 8}}));
 }
 
-TEST_F(PackingCluster, ThePriceOfAnInstanceTypeDecidesWhichNodeIsOpened) {
+TEST_F(PackingCluster, ThePriceOfAnInstanceTypeDecidesWhichEmptyNodeIsUsed) {
   args().prices.instance_types = {{"old", 0.4}, {"new", 0.3}};
   for (const char* type : {"unlisted", "old", "new"})
     add(sized(type, 8).label("node.kubernetes.io/instance-type", type));
@@ -222,14 +222,14 @@ TEST_F(PackingCluster, ThePriceOfAnInstanceTypeDecidesWhichNodeIsOpened) {
       << "a type without a price costs the mean for its size";
 }
 
-TEST_F(PackingCluster, ReplicasOpenASecondNodeAndNoThird) {
+TEST_F(PackingCluster, ReplicasUseASecondEmptyNodeButNoThird) {
   for (const char* name : {"a", "b", "c"}) add(sized(name, 16));
   EXPECT_EQ(deploy(5, wanting(100)), (PodsByNode{{"a", 3}, {"b", 2}}));
   EXPECT_EQ(place(2, wanting(100), "StatefulSet"), (PodsByNode{{"a", 1}, {"b", 1}}));
   EXPECT_THAT(place(5, wanting(100), "Job"), ::testing::SizeIs(1));
 }
 
-TEST_F(PackingCluster, NoNodeIsOpenedForReplicasThatHaveTwo) {
+TEST_F(PackingCluster, ReplicasOnTwoNodesUseNoFurtherEmptyNode) {
   for (const char* name : {"a", "b", "c"}) add(sized(name, 16));
   run(15000, "a");
   EXPECT_EQ(deploy(5, wanting(1000)), (PodsByNode{{"a", 1}, {"b", 4}}));
@@ -262,7 +262,7 @@ TEST_F(PackingCluster, WithoutZonesTheMembersOfAStatefulSetTakeThreeNodesInUse) 
   EXPECT_EQ(place(3, wanting(100), "StatefulSet"), (PodsByNode{{"a", 1}, {"b", 1}, {"c", 1}}));
 }
 
-TEST_F(PackingCluster, AnArgumentTurnsTheSpreadingOfReplicasOff) {
+TEST_F(PackingCluster, SpreadReplicasFalseDisablesTheSpreading) {
   args().spread_replicas = false;
   for (const char* name : {"a", "b"}) add(sized(name, 16).zone(name));
   run(8000, "a");
@@ -326,13 +326,13 @@ TEST_F(PackingCluster, PinnedPodsJoinEachOtherButReplicasStayApart) {
   EXPECT_EQ(deploy(2, pinned(wanting(100))), (PodsByNode{{"a", 1}, {"b", 1}}));
 }
 
-TEST_F(PackingCluster, APinnedPodOpensNoNodeWhileThereIsMuchRoom) {
+TEST_F(PackingCluster, APinnedPodTakesNoEmptyNodeWhileAUsedOneHasMuchCapacity) {
   for (const char* name : {"a", "b"}) add(sized(name, 16));
   EXPECT_EQ(deploy(1, wanting(1000)), (PodsByNode{{"a", 1}}));
   EXPECT_EQ(deploy(1, pinned(wanting(1000))), (PodsByNode{{"a", 1}}));
 }
 
-TEST_F(PackingCluster, AMarkOnARunningPodRenewsTheScoresOfItsNode) {
+TEST_F(PackingCluster, PinningARunningPodUpdatesTheScoresOfItsNode) {
   for (const char* name : {"a", "b"}) add(sized(name, 16));
   const PodBuilder db = wanting(8000, "db").owner("StatefulSet", "db").node("a");
   harness().add(db.build());

@@ -15,7 +15,7 @@ PodBuilder podOfA(const char* kind, const char* empty_dir = nullptr) {
 }
 bool staysForGood(const PodBuilder& pod) { return scheduling::isPinned(*pod.build()); }
 
-TEST(VolumeWithData, AnEmptyDirInMemoryHasNone) {
+TEST(VolumeWithData, SkipsAnEmptyDirInMemory) {
   const auto pod = kubeapi::Decoder<kubeapi::Pod>().object(R"({"metadata": {"name": "a"}, "spec": {
       "volumes": [{"name": "envoy", "emptyDir": {"medium": "Memory"}},
                   {"name": "cache", "emptyDir": {}}]}})");
@@ -23,7 +23,7 @@ TEST(VolumeWithData, AnEmptyDirInMemoryHasNone) {
   EXPECT_EQ(conventions::volumeWithData(**pod), &(*pod)->spec.local_volumes.at(1));
 }
 
-TEST(PodMarks, LastingReasonsPinAPod) {
+TEST(PodMarks, PermanentObstaclesToMovingPinAPod) {
   EXPECT_TRUE(staysForGood(makePod("bare")));
   EXPECT_TRUE(staysForGood(podOfA("Unknown")));
   EXPECT_TRUE(staysForGood(podOfA("ReplicaSet").priority(2'000'000'000)));
@@ -34,7 +34,7 @@ TEST(PodMarks, LastingReasonsPinAPod) {
   EXPECT_TRUE(staysForGood(podOfA("StatefulGroup", "stowage-data")));
 }
 
-TEST(PodMarks, PassingAndWaivedReasonsDoNot) {
+TEST(PodMarks, TemporaryOrOverriddenObstaclesDoNotPinAPod) {
   EXPECT_FALSE(staysForGood(podOfA("ReplicaSet")));
   EXPECT_FALSE(staysForGood(podOfA("Job", "tmp").annotation("stowage.dev/movable", "false")));
   EXPECT_FALSE(staysForGood(podOfA("DaemonSet", "tmp")));

@@ -1,4 +1,4 @@
-// Topology spread constraints, driven through the whole scheduler.
+// Tests topology spread constraints in a whole scheduler.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -13,13 +13,14 @@ constexpr std::string_view kSkewMessage = " node(s) didn't match pod topology sp
 
 PodBuilder web(std::string_view name) { return makePod(name).label("app", "web"); }
 
-// Zones a and b with one node each: na, nb.
+// Adds node na in zone a, and node nb in zone b.
 void addTwoZones(SchedulerHarness& h) {
   h.add(makeNode("na").zone("a").label(kHost, "na"));
   h.add(makeNode("nb").zone("b").label(kHost, "nb"));
 }
 
-// Node na of zone a takes pods; nb of zone b does not, but counts as empty.
+// Node na in zone a accepts pods. Node nb is cordoned, but its zone b still counts as an empty
+// domain.
 void addOneOpenZone(SchedulerHarness& h) {
   h.add(makeNode("na").zone("a"));
   h.add(makeNode("nb").zone("b").unschedulable());
@@ -34,7 +35,7 @@ TEST(PodTopologySpread, KeepsTheSkewOverZones) {
   EXPECT_EQ(h.boundTo("p"), "nb");
 }
 
-TEST(PodTopologySpread, CountsWhatWasJustDecided) {
+TEST(PodTopologySpread, CountsPodsThatAreAssumedButNotYetBound) {
   SchedulerHarness h;
   addTwoZones(h);
   for (const char* name : {"p1", "p2", "p3", "p4"}) h.add(web(name).spread(1, kZone, "app=web"));
@@ -44,7 +45,7 @@ TEST(PodTopologySpread, CountsWhatWasJustDecided) {
   EXPECT_EQ(in_a, 2);
 }
 
-TEST(PodTopologySpread, APodThatDoesNotMatchItselfAddsNothing) {
+TEST(PodTopologySpread, APodThatDoesNotMatchItsOwnSelectorAddsNoSkew) {
   SchedulerHarness h;
   addOneOpenZone(h);
   h.add(web("old").node("na"));
@@ -67,7 +68,7 @@ TEST(PodTopologySpread, ATaintedZoneCountsUnlessTaintsAreHonoured) {
   }
 }
 
-TEST(PodTopologySpread, NodesThatAffinityRulesOutDoNotCountUnlessIgnored) {
+TEST(PodTopologySpread, NodesExcludedByAffinityCountOnlyIfThePolicyIsIgnore) {
   for (const bool ignore : {false, true}) {
     SchedulerHarness h;
     h.add(makeNode("na").zone("a").label("disk", "ssd"));
@@ -81,7 +82,7 @@ TEST(PodTopologySpread, NodesThatAffinityRulesOutDoNotCountUnlessIgnored) {
   }
 }
 
-TEST(PodTopologySpread, FewerDomainsThanWantedCountAsAnEmptyOne) {
+TEST(PodTopologySpread, FewerDomainsThanMinDomainsMakeTheGlobalMinimumZero) {
   SchedulerHarness h;
   addTwoZones(h);
   h.add(web("old1").node("na"));
@@ -97,7 +98,7 @@ TEST(PodTopologySpread, FewerDomainsThanWantedCountAsAnEmptyOne) {
   EXPECT_EQ(h.boundTo("p"), "nc");
 }
 
-TEST(PodTopologySpread, ANodeWithoutTheKeyIsNoPlace) {
+TEST(PodTopologySpread, ANodeWithoutTheTopologyKeyIsRejected) {
   SchedulerHarness h;
   h.add(makeNode("bare"));
   h.add(web("p").spread(1, kZone, "app=web"));
@@ -131,7 +132,7 @@ TEST(PodTopologySpread, APodCountsUntilItsDeletionBegins) {
   EXPECT_EQ(h.boundTo("p"), "na");
 }
 
-TEST(PodTopologySpread, RelabelledPodsAreCountedAnew) {
+TEST(PodTopologySpread, ARelabelledPodStopsCounting) {
   SchedulerHarness h;
   addOneOpenZone(h);
   h.add(web("old").node("na"));
@@ -144,7 +145,7 @@ TEST(PodTopologySpread, RelabelledPodsAreCountedAnew) {
   EXPECT_EQ(h.boundTo("p"), "na");
 }
 
-TEST(PodTopologySpread, LabelKeysNarrowTheSelectorToThePodsOwnRevision) {
+TEST(PodTopologySpread, MatchLabelKeysNarrowTheSelectorToThePodsOwnRevision) {
   SchedulerHarness h;
   addOneOpenZone(h);
   h.add(web("old").label("rev", "1").node("na"));
@@ -155,7 +156,7 @@ TEST(PodTopologySpread, LabelKeysNarrowTheSelectorToThePodsOwnRevision) {
   EXPECT_EQ(h.boundTo("p"), "na");
 }
 
-TEST(PodTopologySpread, WhatCannotBeHonouredIsPreferred) {
+TEST(PodTopologySpread, ScheduleAnywayPrefersTheEmptierZone) {
   HarnessOptions options;
   options.profile.at(scheduling::ExtensionPoint::kScore) = {{"PodTopologySpread", 2}};
   SchedulerHarness h(options);
@@ -169,7 +170,7 @@ TEST(PodTopologySpread, WhatCannotBeHonouredIsPreferred) {
   EXPECT_EQ(h.boundTo("p"), "n3");
 }
 
-TEST(PodTopologySpread, ASelectorWithoutRequirementsCountsNobody) {
+TEST(PodTopologySpread, AnEmptySelectorCountsNoPods) {
   SchedulerHarness h;
   addTwoZones(h);
   h.add(web("old").node("na"));

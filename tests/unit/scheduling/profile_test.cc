@@ -1,4 +1,5 @@
-// What a profile chooses decides: scores, ignored resources, several profiles, names.
+// Tests that a profile's settings take effect, including its scores and ignored resources, and that
+// several profiles can share a cluster.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -64,7 +65,7 @@ TEST(Profiles, AddAnAffinityToAllOfTheirPods) {
             "1 node(s) didn't match scheduler-enforced node affinity.");
 }
 
-TEST(Profiles, WakePodsWhenANodeComesToMatchTheAddedAffinity) {
+TEST(Profiles, RetryPodsWhenANodeStartsToMatchTheAddedAffinity) {
   HarnessOptions options;
   options.profile.args.edit<scheduling::NodeAffinityArgs>().required = poolIs("batch");
   SchedulerHarness h(options);
@@ -124,7 +125,7 @@ TEST(Profiles, MostAllocatedFillsAndLeastAllocatedSpreads) {
   }
 }
 
-TEST(Profiles, PackingFillsANodeBeforeItOpensAnother) {
+TEST(Profiles, PackingFillsANodeBeforeItUsesAnother) {
   SchedulerHarness h;
   for (int i = 0; i < 5; ++i) h.add(roomy("n" + std::to_string(i)));
   for (int i = 0; i < 8; ++i) h.add(makePod("p" + std::to_string(i)).cpu("500m").memory("1Gi"));
@@ -159,7 +160,7 @@ TEST(Profiles, LeaveOutFiltersThatAreNotListed) {
   EXPECT_EQ(h.boundTo("p"), "n");
 }
 
-TEST(Profiles, SeveralServeTheirOwnPodsOnOneCluster) {
+TEST(Profiles, EachProfileSchedulesItsOwnPodsOnASharedCluster) {
   base::ManualClock clock;
   RecordingMetricSink metrics;
   FakeBinder binder;
@@ -184,7 +185,7 @@ TEST(Profiles, SeveralServeTheirOwnPodsOnOneCluster) {
             1);
 }
 
-TEST(Registry, KnowsUpstreamsNamesAndItsOwn) {
+TEST(Registry, ContainsEveryPluginOfTheDefaultProfile) {
   using scheduling::ExtensionPoint;
   const scheduling::Profile profile = scheduling::defaultProfile("x");
   for (const ExtensionPoint point : {ExtensionPoint::kFilter, ExtensionPoint::kScore}) {

@@ -41,7 +41,7 @@ TEST_F(QueueTest, BackoffDoublesUpToItsMaximum) {
   }
 }
 
-TEST_F(QueueTest, WhatFailsAfterARejectionIsAnErrorLikeThoseBefore) {
+TEST_F(QueueTest, ErrorsThatFollowARejectionStillIncreaseTheBackoff) {
   QueuedPod& entry = add(makePod("a"));
   for (const auto backoff : {1s, 2s, 4s}) {
     ASSERT_EQ(queue.pop(), &entry);
@@ -53,7 +53,7 @@ TEST_F(QueueTest, WhatFailsAfterARejectionIsAnErrorLikeThoseBefore) {
   }
 }
 
-TEST_F(QueueTest, ErrorsBackOffOnTheirOwnAndAreForgivenByARejection) {
+TEST_F(QueueTest, ErrorsHaveTheirOwnBackoffWhichARejectionResets) {
   QueuedPod& entry = add(makePod("a"));
   const auto errorBackoff = [&] {
     EXPECT_EQ(queue.pop(), &entry);
@@ -73,7 +73,7 @@ TEST_F(QueueTest, ErrorsBackOffOnTheirOwnAndAreForgivenByARejection) {
   EXPECT_EQ(errorBackoff(), 1s) << "consecutive errors start anew";
 }
 
-TEST_F(QueueTest, APodAfterAnErrorIsNeverTakenEarly) {
+TEST_F(QueueTest, APodIsNeverPoppedEarlyFromAnErrorBackoff) {
   QueuedPod& entry = add(makePod("a"));
   queue.pop();
   queue.addAfterError(entry);
@@ -81,7 +81,7 @@ TEST_F(QueueTest, APodAfterAnErrorIsNeverTakenEarly) {
   EXPECT_EQ(queue.nextTimer(), entry.backoff_until);
 }
 
-TEST_F(QueueTest, BackoffsOfOneSecondEndTogetherAndComeOutByPriority) {
+TEST_F(QueueTest, BackoffsWithinTheSameSecondEndTogetherAndPopByPriority) {
   clock.advance(100ms);
   QueuedPod& low = add(makePod("low").priority(1));
   queue.pop();
@@ -96,7 +96,7 @@ TEST_F(QueueTest, BackoffsOfOneSecondEndTogetherAndComeOutByPriority) {
   EXPECT_EQ(popName(), "low");
 }
 
-TEST_F(QueueTest, WakingMovesOnlyWhatTheEventHelps) {
+TEST_F(QueueTest, RequeueWhereMovesOnlyTheMatchingPods) {
   for (int i = 0; i < 10; ++i) add(makePod("p" + std::to_string(i)));
   while (QueuedPod* entry = queue.pop()) {
     queue.addUnschedulable(*entry, entry->sequence % 2 == 0 ? 1 : 2);
@@ -126,7 +126,7 @@ TEST_F(QueueTest, APriorityThatChangesReordersTheHeap) {
   EXPECT_EQ(popName(), "b");
 }
 
-TEST_F(QueueTest, PodsOfTheFirstListComeOutByCreationThenByName) {
+TEST_F(QueueTest, PodsOfTheInitialListPopByCreationTimeThenByName) {
   const auto at = [](int second) { return base::WallTime(std::chrono::seconds(second)); };
   add(makePod("c").created(at(2)));
   add(makePod("b").created(at(1)));
@@ -138,7 +138,7 @@ TEST_F(QueueTest, PodsOfTheFirstListComeOutByCreationThenByName) {
   }
 }
 
-TEST_F(QueueTest, APodThatFailedGoesBehindThoseThatCameBeforeThat) {
+TEST_F(QueueTest, AFailedPodGoesBehindPodsThatArrivedBeforeItsFailure) {
   const auto at = [](int second) { return base::WallTime(std::chrono::seconds(second)); };
   add(makePod("old").created(at(1)));
   add(makePod("new").created(at(2)));
@@ -150,7 +150,7 @@ TEST_F(QueueTest, APodThatFailedGoesBehindThoseThatCameBeforeThat) {
   EXPECT_EQ(popName(), "old");
 }
 
-TEST_F(QueueTest, PuttingBackKeepsRankAndAttempts) {
+TEST_F(QueueTest, PuttingAPodBackKeepsItsPositionAndAttemptCount) {
   QueuedPod& first = add(makePod("a"));
   add(makePod("b"));
   queue.pop();
@@ -175,7 +175,7 @@ TEST_F(QueueTest, FlushComesEveryThirtySecondsForPodsOlderThanFiveMinutes) {
   EXPECT_TRUE(entry.moved_by_flush);
 }
 
-TEST_F(QueueTest, ErasesFromEveryPlace) {
+TEST_F(QueueTest, ErasesAPodFromEverySubqueue) {
   QueuedPod& active = add(makePod("active"));
   queue.erase(active);
   QueuedPod& gated = add(makePod("gated").gate("g"));
@@ -197,7 +197,7 @@ TEST_F(QueueTest, ErasesFromEveryPlace) {
             0U);
 }
 
-TEST(IndexedHeap, GivesEverythingInOrderWhateverWasTakenOut) {
+TEST(IndexedHeap, PopsInOrderAfterRandomRemovals) {
   struct Item {
     std::size_t heap_position = 0;
     std::uint64_t key = 0;

@@ -1,4 +1,4 @@
-// Random, through the whole scheduler.
+// Tests the Random plugin in a whole scheduler.
 #include "scheduling/plugins/random/random_plugin.h"
 
 #include <gmock/gmock.h>
@@ -47,7 +47,7 @@ int mostOf(const std::map<std::string, int>& pods) {
       ->second;
 }
 
-// By default the pods that the cluster has count, not what they request.
+// By default the plugin balances the number of pods, not their requests.
 TEST(Random, KeepsTheNumberOfPodsEven) {
   constexpr int kNodes = 50;
   constexpr int kPodsPerNode = 20;
@@ -61,7 +61,8 @@ TEST(Random, KeepsTheNumberOfPodsEven) {
   EXPECT_LE(mostOf(podsByNode(h)), kPodsPerNode + 3);
 }
 
-// How many of these pods without requests go to the large nodes, which have 16 times the size.
+// Schedules pods without requests, and returns how many go to the large nodes, which have 16 times
+// as many cores as the small ones.
 int podsOnLargeNodes(const scheduling::RandomArgs& args, int small, int large, int pods) {
   SchedulerHarness h(withRandom(args));
   for (int i = 0; i < small; ++i)
@@ -80,12 +81,12 @@ TEST(Random, CountsPodsPerCapacity) {
   EXPECT_EQ(podsOnLargeNodes({.best = "FewestPods"}, 1, 1, 68), 34);
 }
 
-// Two uniform draws would include a large node for only 95 of these pods.
+// With two uniform draws per pod, only 95 of these pods would see a large node.
 TEST(Random, FindsAFewLargeNodesAmongManySmallOnes) {
   EXPECT_NEAR(podsOnLargeNodes({}, 90, 10, 500), 320, 50);
 }
 
-TEST(Random, ASeedGivesTheSameNodesAndAnotherOneOthers) {
+TEST(Random, TheSeedDeterminesTheSelectedNodes) {
   const auto nodesWith = [](std::int64_t seed) {
     SchedulerHarness h(withRandom({.seed = seed}));
     addNodes(h, 100);
@@ -124,8 +125,8 @@ TEST(Random, KeepsSoftSpreading) {
   for (const auto& [node, count] : podsByNode(h)) EXPECT_EQ(count, 2) << node;
 }
 
-TEST(Random, TakesTheBestByAScoreOfTheProfile) {
-  // More choices than nodes: always the best one.
+TEST(Random, SelectsTheBestDrawnNodeByAnotherScorePlugin) {
+  // With more draws than nodes, the plugin always selects the best node.
   SchedulerHarness h(withRandom({.d = 1000, .best = "NodeResourcesFit"}));
   addNodes(h, 10);
   for (int i = 0; i < 10; ++i) {
@@ -139,7 +140,7 @@ TEST(Random, TakesTheBestByAScoreOfTheProfile) {
   EXPECT_EQ(h.boundTo("p"), "n6");
 }
 
-TEST(Random, TellsWhyItSelectedTheNode) {
+TEST(Random, ExplainsWhyItSelectedTheNode) {
   SchedulerHarness h(withRandom({.d = 3}));
   addNodes(h, 10);
   const kubeapi::PodPtr pod = makePod("p");
@@ -158,7 +159,7 @@ TEST(Random, TellsWhyItSelectedTheNode) {
   EXPECT_EQ(h.boundTo("p"), found.chosen.str());
   EXPECT_EQ(h.metrics.value("scheduler_plugin_evaluation_total",
                             "plugin=Random,extension_point=Score,profile=stowage-scheduler"),
-            12);  // three nodes for the real decision and three times for the inspection
+            12);  // three nodes for the decision, and three times as many for the inspection
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
-// A new configuration between two decisions: what holds from then on, and what is kept.
+// Tests a configuration reload between two decisions: which settings take effect, and which state
+// is kept.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -40,7 +41,7 @@ SchedulerOptions with(std::vector<Profile> profiles) {
   return options;
 }
 
-TEST(Reconfigure, WaitingPodsAreTriedByTheNewRulesAndKeepTheirHistory) {
+TEST(Reconfigure, PendingPodsAreRetriedWithTheNewRulesAndKeepTheirAttempts) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("1").memory("8Gi"));
   h.add(makePod("a").cpu("2"));
@@ -61,10 +62,10 @@ TEST(Reconfigure, WaitingPodsAreTriedByTheNewRulesAndKeepTheirHistory) {
   EXPECT_EQ(h.metrics.value("scheduler_pod_scheduling_sli_duration_seconds", "attempts=2"), 1);
 }
 
-// The containers of r are resized in opposite directions: 1.36 counts the larger amount of each,
-// 1.37 the larger sum.
-TEST(Reconfigure, WithOtherFeaturesPlacedPodsAreCountedAgainAndWaitingOnesTried) {
-  SchedulerHarness h;  // 1.36
+// The two containers of r are resized in opposite directions. Kubernetes 1.36 sums the larger
+// amount of each container (4 cores), while 1.37 takes the larger of the two sums (3 cores).
+TEST(Reconfigure, ANewVersionRecountsPlacedPodsAndRetriesPendingOnes) {
+  SchedulerHarness h;  // emulates 1.36
   h.add(makeNode("n").cpu("4").memory("8Gi"));
   PodBuilder resized = makePod("r").cpu("2").container("b").cpu("1").node("n");
   for (const auto& [name, cpu] : {std::pair("main", "1"), std::pair("b", "2")}) {
@@ -85,15 +86,15 @@ TEST(Reconfigure, WithOtherFeaturesPlacedPodsAreCountedAgainAndWaitingOnesTried)
   h.settle();
   EXPECT_EQ(h.boundTo("p"), "n");
   h.confirmAll();
-  // And down again: the node is overcommitted by the old rules, which evicts nobody.
+  // After a downgrade the node counts as overcommitted. That blocks new pods, but evicts none.
   h.scheduler->reconfigure(with({profile()}));
   h.add(makePod("q").cpu("1m"));
   h.settle();
   EXPECT_EQ(h.boundTo("q"), "");
 }
 
-// Each replica has a Service of its own: default constraints then spread each by itself.
-TEST(Reconfigure, ReplicasThatOnlyTheNewProfileTellsApartAreAllTried) {
+// A Service selects only web-0, so the new default constraints apply to web-0 but not to web-1.
+TEST(Reconfigure, ReplicasThatOnlyTheNewProfileDistinguishesAreAllRetried) {
   constexpr const char* kHost = "kubernetes.io/hostname";
   constexpr const char* kPodName = "statefulset.kubernetes.io/pod-name";
   SchedulerHarness h;
@@ -121,7 +122,7 @@ TEST(Reconfigure, ReplicasThatOnlyTheNewProfileTellsApartAreAllTried) {
   EXPECT_EQ(h.boundTo("web-1"), "a");
 }
 
-TEST(Reconfigure, NewScoresDecideFromThenOn) {
+TEST(Reconfigure, NewScoresApplyToLaterPods) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("8").memory("8Gi"));
   h.add(makeNode("n2").cpu("8").memory("8Gi"));
@@ -131,13 +132,14 @@ TEST(Reconfigure, NewScoresDecideFromThenOn) {
   h.add(makePod("b").cpu("1").memory("1Gi"));
   h.settle();
   EXPECT_EQ(h.boundTo("b"), first) << "packed";
-  h.scheduler->reconfigure(with({scoredBy("NodeResourcesFit")}));  // LeastAllocated
+  // The default strategy of NodeResourcesFit is LeastAllocated.
+  h.scheduler->reconfigure(with({scoredBy("NodeResourcesFit")}));
   h.add(makePod("c").cpu("1").memory("1Gi"));
   h.settle();
   EXPECT_NE(h.boundTo("c"), first) << "spread";
 }
 
-TEST(Reconfigure, ImagesOfNodesThatAreThereCount) {
+TEST(Reconfigure, NewlyEnabledImageLocalitySeesTheImagesOfExistingNodes) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("8").memory("8Gi"));
   h.add(makeNode("n2").cpu("8").memory("8Gi").image("big:1", 900'000'000));
@@ -149,11 +151,11 @@ TEST(Reconfigure, ImagesOfNodesThatAreThereCount) {
   EXPECT_EQ(h.boundTo("a"), "n2");
 }
 
-TEST(Reconfigure, PodsOfAProfileThatIsGoneAreLeftAloneUntilItComesBack) {
+TEST(Reconfigure, PodsOfARemovedProfileAreIgnoredUntilItIsRestored) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("2").memory("8Gi"));
   h.add(makePod("bound").cpu("1"));
-  h.settle();  // its bind is under way
+  h.settle();  // the pod's bind is now in flight
   h.add(makePod("big").cpu("4"));
   h.settle();
   h.scheduler->reconfigure(with({profile("other")}));
@@ -174,7 +176,7 @@ TEST(Reconfigure, PodsOfAProfileThatIsGoneAreLeftAloneUntilItComesBack) {
   for (const char* name : {"bound", "big", "late"}) EXPECT_EQ(h.boundTo(name), "n1") << name;
 }
 
-TEST(Reconfigure, ABindThatIsUnderWayIsConfirmedWithoutItsProfile) {
+TEST(Reconfigure, ABindInFlightIsConfirmedAfterItsProfileIsRemoved) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("2").memory("8Gi"));
   h.add(makePod("a").cpu("1"));
@@ -185,7 +187,7 @@ TEST(Reconfigure, ABindThatIsUnderWayIsConfirmedWithoutItsProfile) {
   EXPECT_EQ(h.scheduler->podCount(), 1U);
 }
 
-TEST(Reconfigure, PodsThatWaitedForANewProfileComeIn) {
+TEST(Reconfigure, PendingPodsAreScheduledOnceTheirProfileIsAdded) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("8").memory("8Gi"));
   h.add(makePod("a").scheduler("new"));
@@ -206,7 +208,7 @@ TEST(Reconfigure, PodsThatWaitedForANewProfileComeIn) {
   EXPECT_EQ(h.events.events.at(0).reporting_controller, "new");
 }
 
-TEST(Reconfigure, NewBackoffsHold) {
+TEST(Reconfigure, NewBackoffSettingsTakeEffect) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("1").memory("8Gi"));
   SchedulerOptions options = with({profile()});
@@ -224,7 +226,7 @@ TEST(Reconfigure, NewBackoffsHold) {
   EXPECT_EQ(h.boundTo("a"), "n1");
 }
 
-TEST(Reconfigure, WhatOldExtendersSayCountsNoMore) {
+TEST(Reconfigure, AResponseFromARemovedExtenderIsIgnored) {
   HarnessOptions harness_options;
   scheduling::ExtenderSpec old;
   old.name = "http://old";
@@ -252,7 +254,7 @@ TEST(Reconfigure, WhatOldExtendersSayCountsNoMore) {
   EXPECT_THAT(h.notes("FailedScheduling"), IsEmpty());
 }
 
-TEST(Reconfigure, WhoBindsIsFoundAnewForBindsThatHaveNotBeenSent) {
+TEST(Reconfigure, AnUnsentBindDoesNotGoToARemovedExtender) {
   HarnessOptions harness_options;
   scheduling::ExtenderSpec binds;
   binds.name = "http://binder";
@@ -271,9 +273,9 @@ TEST(Reconfigure, WhoBindsIsFoundAnewForBindsThatHaveNotBeenSent) {
   EXPECT_FALSE(h.binder.requests[0].extender.has_value());
 }
 
-// Every decision of the harness recomputes its caches. A hundred configurations in a hundred
-// places of a stream of pods: each pod is bound once, whatever came between.
-TEST(Reconfigure, AHundredFlipsUnderLoadLoseNoPod) {
+// Reloads a hundred times during a stream of pods, and checks that each pod is bound exactly once.
+// The harness also verifies the caches at every decision.
+TEST(Reconfigure, AHundredReloadsUnderLoadLoseNoPod) {
   HarnessOptions harness_options;
   harness_options.preemption = true;
   SchedulerHarness h(harness_options);
@@ -327,7 +329,7 @@ PodBuilder routedPod(const std::string& name, const std::string& scheduler,
   return makePod(name).cpu("1").scheduler(scheduler).annotation("stowage.dev/routed-to", mark);
 }
 
-TEST(Reconfigure, OnlyPodsThatThisReleaseRoutedArePlacedUnderAnotherName) {
+TEST(Reconfigure, AnUnknownSchedulerNameIsServedOnlyIfThisReleaseRoutedThePod) {
   SchedulerHarness h;
   h.scheduler->reconfigure(releaseWithProfile("former"));
   h.add(routedPod("waiting", "former", "home/ours/former"));

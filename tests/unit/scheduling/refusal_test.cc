@@ -1,4 +1,5 @@
-// What is not built yet is refused by name, and never ignored.
+// A pod that uses an unsupported feature is refused with a message that names the field. The
+// feature is never silently ignored.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -74,7 +75,7 @@ TEST_P(Refusal, NamesTheFieldAndIsASchedulerError) {
 
 INSTANTIATE_TEST_SUITE_P(Fields, Refusal, ::testing::ValuesIn(cases()));
 
-TEST(RefusedPods, WakeWhenTheirOwnSpecIsMended) {
+TEST(RefusedPods, AreRetriedWhenTheirSpecIsFixed) {
   SchedulerHarness h;
   h.add(makeNode("n").cpu("4").memory("8Gi"));
   h.add(makePod("p").gate("hold").claim("data"));
@@ -86,7 +87,7 @@ TEST(RefusedPods, WakeWhenTheirOwnSpecIsMended) {
   EXPECT_EQ(h.boundTo("p"), "n");
 }
 
-TEST(RefusedPods, TheLogHasTheErrorWithOneOfThemAMinute) {
+TEST(RefusedPods, AreLoggedAtMostOnceAMinute) {
   SchedulerHarness h;
   h.add(makeNode("n").cpu("4").memory("8Gi"));
   const auto saidOf = [&](const std::string& name) {
@@ -104,7 +105,7 @@ TEST(RefusedPods, TheLogHasTheErrorWithOneOfThemAMinute) {
   EXPECT_THAT(saidOf("r"), HasSubstr("default/r"));
 }
 
-TEST(RefusedPods, VolumesThatNoFilterLooksAtAreNoReason) {
+TEST(RefusedPods, VolumesThatNoFilterReadsCauseNoRefusal) {
   for (const Kind kind : {Kind::kImage, Kind::kOtherAttachable}) {
     SchedulerHarness h;
     h.add(makeNode("n").cpu("4").memory("8Gi"));

@@ -1,4 +1,4 @@
-// What plugins say of themselves to the configuration is what the scheduler can make.
+// Checks that the plugin registry declares a plugin as implemented exactly if it has a factory.
 #include "scheduling/framework/registry.h"
 
 #include <gtest/gtest.h>
@@ -6,7 +6,7 @@
 namespace stowage::scheduling {
 namespace {
 
-TEST(Registry, APluginIsBuiltExactlyWhenItsFilterCanBeMade) {
+TEST(Registry, AFilterIsDeclaredAsBuiltExactlyIfItHasAFactory) {
   for (const PluginDefinition& plugin : knownPlugins()) {
     const bool made = plugin.filter != nullptr || plugin.inter_pod_filter != nullptr;
     const bool built = plugin.support == config::Support::kBuilt;
@@ -17,9 +17,10 @@ TEST(Registry, APluginIsBuiltExactlyWhenItsFilterCanBeMade) {
   }
 }
 
-TEST(Registry, APluginIsBuiltExactlyWhenItsScoreCanBeMade) {
+TEST(Registry, AScoreIsDeclaredAsBuiltExactlyIfItHasAFactory) {
   for (const PluginDefinition& plugin : knownPlugins()) {
-    if (plugin.name == "VolumeBinding") continue;  // its score is accepted and has no effect
+    // VolumeBinding has a score only if the feature gate StorageCapacityScoring is on.
+    if (plugin.name == "VolumeBinding") continue;
     const bool made =
         plugin.score != nullptr || plugin.inter_pod_score != nullptr || plugin.selection != nullptr;
     const bool built = plugin.support == config::Support::kBuilt;

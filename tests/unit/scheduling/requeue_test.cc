@@ -172,7 +172,7 @@ INSTANTIATE_TEST_SUITE_P(Shrink, Requeue, ::testing::ValuesIn(shrinkCases()));
 INSTANTIATE_TEST_SUITE_P(Nodes, Requeue, ::testing::ValuesIn(nodeCases()));
 INSTANTIATE_TEST_SUITE_P(Ports, Requeue, ::testing::ValuesIn(portCases()));
 
-TEST(RequeueOwnUpdate, ATolerationThatIsAddedHelps) {
+TEST(RequeueOwnUpdate, AddingATolerationRequeuesThePod) {
   SchedulerHarness h;
   h.add(roomy("n").taint("k", "v"));
   h.add(makePod("p"));
@@ -182,7 +182,7 @@ TEST(RequeueOwnUpdate, ATolerationThatIsAddedHelps) {
   EXPECT_EQ(h.boundTo("p"), "n");
 }
 
-TEST(RequeueOwnUpdate, AStatusUpdateDoesNot) {
+TEST(RequeueOwnUpdate, AStatusUpdateDoesNotRequeueThePod) {
   SchedulerHarness h;
   h.add(roomy("n").taint("k", "v"));
   h.add(makePod("p"));
@@ -192,7 +192,7 @@ TEST(RequeueOwnUpdate, AStatusUpdateDoesNot) {
   EXPECT_EQ(h.settle(), 0);
 }
 
-TEST(RequeueOwnUpdate, RequestsThatShrinkHelp) {
+TEST(RequeueOwnUpdate, ReducingRequestsRequeuesThePod) {
   SchedulerHarness h;
   h.add(roomy("n"));
   h.add(makePod("p").cpu("5"));
@@ -216,7 +216,7 @@ TEST(RequeueTimers, AnUnschedulablePodIsFlushedAfterFiveMinutes) {
             1);
 }
 
-TEST(RequeueTimers, AWokenPodInBackoffYieldsToActiveOnesAndIsTakenEarlyWhenIdle) {
+TEST(RequeueTimers, ARequeuedPodInBackoffYieldsToActivePodsAndPopsEarlyWhenIdle) {
   SchedulerHarness h;
   h.add(roomy("n").unschedulable());
   h.add(makePod("p").priority(5));
@@ -247,7 +247,7 @@ TEST(RequeueTimers, AnEventWhileTheBindIsUnderWayIsNotLost) {
   EXPECT_EQ(h.boundTo("p"), "m");
 }
 
-TEST(RequeueTimers, NothingWaitsForTimeInAnEmptyQueue) {
+TEST(RequeueTimers, AnEmptyQueueSetsNoTimer) {
   SchedulerHarness h;
   EXPECT_EQ(h.scheduler->nextTimer(), base::SteadyTime::max());
   h.add(roomy("n"));

@@ -1,4 +1,5 @@
-// The room of a member that the operator makes anew is kept for its successor, for a while.
+// When the operator recreates a member of a StatefulGroup, the scheduler reserves the old pod's
+// capacity for the replacement, for a limited time.
 #include "scheduling/queue/restart_reservations.h"
 
 #include <gmock/gmock.h>
@@ -32,7 +33,8 @@ PodPtr member(const std::string& name, const std::string& uid, const char* node 
   return std::make_shared<const kubeapi::Pod>(std::move(pod));
 }
 
-// A member as the operator's own code marks it: the scheduler knows that by names of its own.
+// Returns a member that is annotated by the operator's own code. The scheduler defines the
+// annotation's names separately, so this checks that the two agree.
 PodPtr markedByTheOperator(OperationKind kind, bool replaced = false) {
   using namespace statefulgroup;
   Operation operation = newOperation("u", kind, "r2", base::WallTime(1h));
@@ -48,7 +50,7 @@ PodPtr markedByTheOperator(OperationKind kind, bool replaced = false) {
 class KeptRoomTest : public ::testing::Test {
  protected:
   KeptRoomTest() { h.add(makeNode("n").cpu("4").memory("8Gi")); }
-  // The member is there, and goes; somebody else waits for its room.
+  // Deletes a running member while another pod is pending for its capacity.
   void restart(const PodPtr& pod) {
     h.add(pod);
     h.add(makePod("rival").cpu("2"));
@@ -62,8 +64,8 @@ class KeptRoomTest : public ::testing::Test {
   SchedulerHarness h;
 };
 
-// strimzi/proposals#236, kubernetes#49906.
-TEST_F(KeptRoomTest, NobodyTakesItBeforeTheSuccessorComes) {
+// See strimzi/proposals#236 and kubernetes#49906 for this problem.
+TEST_F(KeptRoomTest, NoOtherPodTakesTheCapacityBeforeTheReplacement) {
   restart(member("db-0-1", "u1", "n"));
   EXPECT_EQ(h.boundTo("rival"), "");
   h.add(member("db-0-1", "u2", "", nullptr));
@@ -73,7 +75,7 @@ TEST_F(KeptRoomTest, NobodyTakesItBeforeTheSuccessorComes) {
   EXPECT_EQ(h.scheduler->podCount(), 1U);
 }
 
-TEST_F(KeptRoomTest, WhatTheSuccessorDoesNotNeedIsFreeAtOnce) {
+TEST_F(KeptRoomTest, TheCapacityIsFreedIfTheReplacementGoesElsewhere) {
   restart(member("db-0-1", "u1", "n"));
   h.add(makeNode("m").cpu("8").memory("8Gi").label("to", "be"));
   PodBuilder next = makePod("db-0-1");
@@ -86,7 +88,7 @@ TEST_F(KeptRoomTest, WhatTheSuccessorDoesNotNeedIsFreeAtOnce) {
   EXPECT_NE(h.boundTo("rival"), "");
 }
 
-TEST_F(KeptRoomTest, ItIsEverybodysAfterAWhile) {
+TEST_F(KeptRoomTest, TheReservationExpires) {
   restart(member("db-0-1", "u1", "n"));
   EXPECT_LE(h.scheduler->nextTimer(), h.clock.now() + RestartReservations::kTime);
   h.advance(RestartReservations::kTime);
@@ -94,8 +96,8 @@ TEST_F(KeptRoomTest, ItIsEverybodysAfterAWhile) {
   EXPECT_EQ(h.boundTo("rival"), "n");
 }
 
-TEST_F(KeptRoomTest, WhoDidNotComeBackIsForgotten) {
-  // It had been promised that node before, which its status still says.
+TEST_F(KeptRoomTest, AMemberThatIsNotReplacedIsForgotten) {
+  // The pod's status still has an earlier nomination for this node.
   kubeapi::Pod nominated = *member("db-0-1", "u1", "n");
   nominated.status.nominated_node = "n";
   auto pod = std::make_shared<const kubeapi::Pod>(std::move(nominated));
@@ -108,14 +110,14 @@ TEST_F(KeptRoomTest, WhoDidNotComeBackIsForgotten) {
   EXPECT_TRUE(gone.expired());
 }
 
-TEST_F(KeptRoomTest, AHigherPriorityTakesIt) {
+TEST_F(KeptRoomTest, AHigherPriorityTakesTheReservedCapacity) {
   restart(member("db-0-1", "u1", "n"));
   h.add(makePod("urgent").cpu("2").priority(100));
   h.settle();
   EXPECT_EQ(h.boundTo("urgent"), "n");
 }
 
-TEST_F(KeptRoomTest, OnlyForMembersThatComeBack) {
+TEST_F(KeptRoomTest, CapacityIsReservedOnlyForMembersThatAreBeingRecreated) {
   EXPECT_TRUE(isBeingRecreated(*member("a", "u")));
   EXPECT_FALSE(isBeingRecreated(*member("a", "u", "", nullptr)));
   for (const char* record : {R"({"kind":"ScaleIn"})", R"({"kind":"InPlace"})", "", "[]", "{",
@@ -127,7 +129,7 @@ TEST_F(KeptRoomTest, OnlyForMembersThatComeBack) {
   other = *member("a", "u");
   other.meta.owners[0].controller = false;
   EXPECT_FALSE(isBeingRecreated(other));
-  // Somebody wants it elsewhere.
+  // A user has asked to replace this member, so it may not return to its node.
   PodBuilder replaced = makePod("a");
   replaced.annotation("stowage.dev/operation", kUpdate).annotation("stowage.dev/replace", "please");
   kubeapi::Pod asked = *replaced.build();
@@ -137,7 +139,7 @@ TEST_F(KeptRoomTest, OnlyForMembersThatComeBack) {
   EXPECT_EQ(h.boundTo("rival"), "n");
 }
 
-TEST_F(KeptRoomTest, TheOperatorsOwnMarksAreUnderstood) {
+TEST_F(KeptRoomTest, RecognisesTheAnnotationsThatTheOperatorWrites) {
   EXPECT_TRUE(isBeingRecreated(*markedByTheOperator(OperationKind::kUpdate)));
   EXPECT_FALSE(isBeingRecreated(*markedByTheOperator(OperationKind::kUpdate, true)));
   for (const auto kind : {OperationKind::kScaleIn, OperationKind::kInPlace, OperationKind::kResize,
@@ -145,8 +147,8 @@ TEST_F(KeptRoomTest, TheOperatorsOwnMarksAreUnderstood) {
     EXPECT_FALSE(isBeingRecreated(*markedByTheOperator(kind))) << text(kind);
 }
 
-// Whoever makes up such pods holds no more than that.
-TEST_F(KeptRoomTest, AFewOfANamespaceAtATime) {
+// The limit bounds the capacity that a tenant can reserve by forging such pods.
+TEST_F(KeptRoomTest, ReservationsAreLimitedPerNamespace) {
   RestartReservations kept;
   const base::SteadyTime now = h.clock.now();
   for (std::size_t i = 0; i < RestartReservations::kMaxOfNamespace; ++i)

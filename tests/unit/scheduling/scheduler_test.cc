@@ -1,4 +1,5 @@
-// Whole-scheduler scenarios: what users see when pods, nodes and answers come in some order.
+// Tests what users see from a whole scheduler when pods, nodes and API responses arrive in various
+// orders.
 #include "scheduling/scheduler.h"
 
 #include <gmock/gmock.h>
@@ -17,7 +18,7 @@ using ::testing::SizeIs;
 
 constexpr auto kFull = "0/1 nodes are available: 1 Insufficient cpu.";
 
-TEST(Scheduler, BindsAPodAndSaysSo) {
+TEST(Scheduler, BindsAPodAndWritesTheScheduledEvent) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("4").memory("8Gi"));
   h.add(makePod("a").cpu("1"));
@@ -38,7 +39,7 @@ TEST(Scheduler, BindsAPodAndSaysSo) {
   EXPECT_THAT(h.status.patches, IsEmpty()) << "PodScheduled=True is the server's to write";
 }
 
-TEST(Scheduler, SaysWhyAPodFitsNowhere) {
+TEST(Scheduler, ReportsWhyAPodIsUnschedulable) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("1").memory("8Gi"));
   h.add(makePod("a").cpu("2"));
@@ -68,7 +69,7 @@ TEST(Scheduler, PatchesTheConditionOnlyWhenSomethingChanges) {
   EXPECT_THAT(h.notes("FailedScheduling"), SizeIs(1));
 }
 
-TEST(Scheduler, KeepsTheTransitionTimeWhileTheStatusStays) {
+TEST(Scheduler, KeepsTheTransitionTimeIfTheConditionStatusIsUnchanged) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("1").memory("8Gi"));
   auto builder = makePod("a").cpu("2").condition("PodScheduled", "False", "SchedulingGated", "x");
@@ -94,7 +95,7 @@ TEST(Scheduler, WaitsForTheFirstNode) {
   EXPECT_EQ(h.boundTo("a"), "n1");
 }
 
-TEST(Scheduler, TakesOnlyItsOwnPodsButCountsAll) {
+TEST(Scheduler, SchedulesOnlyItsOwnPodsButCountsAllPlacedPods) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("4").memory("8Gi"));
   h.add(makePod("theirs").scheduler("default-scheduler").cpu("1"));
@@ -106,7 +107,7 @@ TEST(Scheduler, TakesOnlyItsOwnPodsButCountsAll) {
   EXPECT_EQ(h.lastCondition(), kFull);
 }
 
-TEST(Scheduler, ReleasesAGatedPod) {
+TEST(Scheduler, SchedulesAPodOnceItsGatesAreRemoved) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("4").memory("8Gi"));
   h.add(makePod("a").gate("hold"));
@@ -152,7 +153,7 @@ TEST(Scheduler, CountsTerminatingPodsUntilTheyAreGone) {
   EXPECT_EQ(h.boundTo("a"), "n1");
 }
 
-TEST(Scheduler, FreesWhatFinishedPodsHeld) {
+TEST(Scheduler, FreesTheResourcesOfFinishedPods) {
   SchedulerHarness h;
   h.add(makeNode("n1").cpu("2").memory("8Gi"));
   h.add(makePod("job").cpu("2").node("n1"));
@@ -185,7 +186,7 @@ TEST(Scheduler, CountsPodsThatOutliveTheirNodeWhenItReturns) {
   EXPECT_EQ(h.lastCondition(), kFull);
 }
 
-TEST(Scheduler, PublishesItsFamiliesFromTheStart) {
+TEST(Scheduler, RegistersItsMetricFamiliesAtStartup) {
   SchedulerHarness h;
   for (const char* family :
        {"scheduler_schedule_attempts_total", "scheduler_scheduling_attempt_duration_seconds",

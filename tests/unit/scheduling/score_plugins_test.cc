@@ -1,5 +1,5 @@
-// Score plugins on whole pods and nodes. Expected values come from kube-scheduler v1.36.3's own
-// plugins, run on the same pods and nodes.
+// Tests score plugins with whole pods and nodes. The expected values come from the plugins of
+// kube-scheduler v1.36.3, run on the same pods and nodes.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -24,7 +24,7 @@ using scheduling::NodeResourcesFitArgs;
 using scheduling::ResolvedRequests;
 using scheduling::Shape;
 
-// A shape as a profile without ignored resources prepares it.
+// Builds the pod's shape as a profile without ignored resources would.
 std::unique_ptr<Shape> shapeOf(ClusterCache& cache, const kubeapi::Pod& pod) {
   auto shape = std::make_unique<Shape>(scheduling::shapeSpecOf(pod));
   const auto& spec = shape->spec;
@@ -46,8 +46,8 @@ struct PodLevelCase {
   std::int64_t balanced;
 };
 
-// The pod on the node counts with its pod-level requests; scores of NodeResourcesFit do not see
-// those of the pod to place, BalancedAllocation does.
+// Pod-level requests always count for a placed pod. For the incoming pod, BalancedAllocation uses
+// them and the scores of NodeResourcesFit do not.
 TEST(ScorePlugins, CountPodLevelRequestsWhereUpstreamDoes) {
   const std::vector<PodLevelCase> cases = {
       {"2", "2Gi", 54, 44, 69}, {"2", "", 66, 33, 62}, {"", "2Gi", 73, 26, 72}};
@@ -77,7 +77,7 @@ TEST(ScorePlugins, CountPodLevelRequestsWhereUpstreamDoes) {
   }
 }
 
-// cpu is used by half and by three quarters with the pod, memory by a quarter both times.
+// The pod raises the node's CPU usage from 50% to 75%. Memory usage stays at 25%.
 TEST(ScorePlugins, BalanceIsComparedWithAndWithoutThePodSince136) {
   ClusterCache cache;
   const auto info = cache.setNode(makeNode("n").cpu("4").memory("8Gi")).info;
@@ -90,14 +90,14 @@ TEST(ScorePlugins, BalanceIsComparedWithAndWithoutThePodSince136) {
   EXPECT_EQ(score(placement::BalanceScore::kGain), 69);
 }
 
-TEST(ScorePlugins, PodsThatDifferOnlyBelowThePodLevelAreTwoShapes) {
+TEST(ScorePlugins, PodsThatDifferOnlyInContainerRequestsHaveDifferentShapes) {
   const auto one = scheduling::shapeSpecOf(*makePod("a").cpu("1").podLevel("cpu", "2").build());
   const auto two = scheduling::shapeSpecOf(*makePod("a").cpu("500m").podLevel("cpu", "2").build());
   EXPECT_EQ(one.amounts, two.amounts);
   EXPECT_FALSE(one == two);
 }
 
-TEST(ScorePlugins, BalancedAllocationLeavesOutPodsThatAskForNothing) {
+TEST(ScorePlugins, BalancedAllocationSkipsPodsWithoutCpuOrMemoryRequests) {
   ClusterCache cache;
   cache.setNode(makeNode("n").cpu("4").memory("8Gi").allocatable("example.com/gpu", "2"));
   BalancedAllocation balanced(cache.stateForScores(), {});

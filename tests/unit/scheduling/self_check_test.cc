@@ -12,7 +12,7 @@ namespace {
 
 using namespace scheduling;
 
-// A bug of ours: room is taken on the node that no pod takes.
+// Simulates a bug by adding requests to a node that belong to no pod.
 void spoil(ClusterCache& cache, placement::NodeIndex node) {
   cache.stateForScores().place(node, {{{placement::kCpu, 100}}, 100, 0});
 }
@@ -27,7 +27,7 @@ class SelfCheckTest : public ::testing::Test {
   ClusterCache cache_;
 };
 
-TEST_F(SelfCheckTest, ASoundCacheAgreesWithItself) {
+TEST_F(SelfCheckTest, AConsistentCacheReportsNoDrift) {
   check_.step(cache_);
   EXPECT_EQ(checked(), 0);
   for (const char* name : {"a", "b", "c"}) cache_.setNode(makeNode(name).cpu("4"));
@@ -39,7 +39,7 @@ TEST_F(SelfCheckTest, ASoundCacheAgreesWithItself) {
   EXPECT_EQ(drifted(), 0);
 }
 
-TEST_F(SelfCheckTest, ASumWithoutItsPodIsCountedWheneverItIsSeen) {
+TEST_F(SelfCheckTest, ADriftIsCountedInEveryPass) {
   for (const char* name : {"a", "b"}) cache_.setNode(makeNode(name).cpu("4"));
   cache_.setPlaced(makePod("web").cpu("2").node("b"));
   spoil(cache_, 1);
@@ -52,7 +52,7 @@ TEST_F(SelfCheckTest, ASumWithoutItsPodIsCountedWheneverItIsSeen) {
   }
 }
 
-TEST_F(SelfCheckTest, StepsAreBoundedAndComeRound) {
+TEST_F(SelfCheckTest, EachStepChecksALimitedNumberOfNodesAndWrapsAround) {
   const std::size_t nodes = (SelfCheck::kNodes * 2) + 7;
   for (std::size_t i = 0; i < nodes; ++i) cache_.setNode(makeNode(fmt::format("n{}", i)).cpu("4"));
   spoil(cache_, static_cast<placement::NodeIndex>(nodes - 1));
@@ -68,8 +68,8 @@ TEST_F(SelfCheckTest, StepsAreBoundedAndComeRound) {
   EXPECT_EQ(checked(), static_cast<double>(nodes + SelfCheck::kNodes));
 }
 
-// The last node that was looked at may be gone by the next step.
-TEST_F(SelfCheckTest, NodesThatGoAreNotMissed) {
+// The node at which a pass would continue may be deleted before the next step.
+TEST_F(SelfCheckTest, APassRestartsIfItsRemainingNodesAreDeleted) {
   for (std::size_t i = 0; i < SelfCheck::kNodes + 1; ++i)
     cache_.setNode(makeNode(fmt::format("n{}", i)).cpu("4"));
   check_.step(cache_);

@@ -83,7 +83,7 @@ TEST_F(ServiceReplicas, GangsStayPacked) {
             1U);
 }
 
-TEST_F(ServiceReplicas, ARevisionJoinsItsOwnDeploymentButAvoidsAnother) {
+TEST_F(ServiceReplicas, ANewRevisionMayShareANodeWithItsDeploymentButACanaryMayNot) {
   const auto revision = [](const std::string& deployment, const std::string& hash) {
     return member(deployment + hash)
         .owner("ReplicaSet", deployment + "-" + hash)
@@ -105,12 +105,12 @@ TEST_F(ServiceReplicas, TheReplicasOfAShardAreSeparatedInsideALargerService) {
   EXPECT_NE(nodeOf(member("second").label("shard", "one")), "n1");
 }
 
-TEST_F(ServiceReplicas, AFollowerDoesNotDrawAllReplicasToItsNode) {
+TEST_F(ServiceReplicas, AnotherPodsAffinityDoesNotDrawAllReplicasToItsNode) {
   harness().add(wanting(100, "cache").affinity("app=db", "kubernetes.io/hostname").node("n1"));
   EXPECT_EQ(deploy(2, member("")).size(), 2U);
 }
 
-TEST_F(ServiceReplicas, AnOperatorsQuorumIsSeparatedInsideALargerService) {
+TEST_F(ServiceReplicas, PodsOfOneOwnerAreSeparatedInsideALargerService) {
   for (const char* node : {"n2", "n3"}) {
     for (const char* name : {"a", "b", "c"})
       harness().add(member(std::string(name) + node).owner("PodSet", "brokers").node(node));

@@ -24,7 +24,7 @@ class ShapeTableTest : public ::testing::Test {
                    [this](ShapeId id) { gone.push_back(id); }};
 };
 
-TEST_F(ShapeTableTest, PodsThatFiltersCannotTellApartShareAShape) {
+TEST_F(ShapeTableTest, PodsThatFiltersCannotDistinguishShareAShape) {
   auto waits = makePod("b").cpu("1000m").tolerateKey("k").label("app", "other").priority(9);
   waits.edit().spec.tolerations[0].seconds = 300;
   EXPECT_EQ(acquire(makePod("a").cpu("1").tolerateKey("k")), acquire(waits));
@@ -32,7 +32,7 @@ TEST_F(ShapeTableTest, PodsThatFiltersCannotTellApartShareAShape) {
   EXPECT_EQ(prepared, 1);
 }
 
-TEST_F(ShapeTableTest, EverythingThatAFilterReadsMakesAnotherShape) {
+TEST_F(ShapeTableTest, EveryFieldThatAFilterReadsGivesADifferentShape) {
   using kubeapi::SelectorOperator;
   const std::vector<kubeapi::PodPtr> pods = {
       makePod("a"),
@@ -56,7 +56,7 @@ TEST_F(ShapeTableTest, EverythingThatAFilterReadsMakesAnotherShape) {
   EXPECT_EQ(table.size(), pods.size());
 }
 
-TEST_F(ShapeTableTest, AShapeOutlivesItsLastPodForTheNextOne) {
+TEST_F(ShapeTableTest, AnUnusedShapeIsKeptForTheNextPod) {
   const ShapeId id = acquire(numbered(1));
   table.release(id);
   EXPECT_EQ(acquire(numbered(1)), id);
@@ -64,7 +64,7 @@ TEST_F(ShapeTableTest, AShapeOutlivesItsLastPodForTheNextOne) {
   EXPECT_TRUE(gone.empty());
 }
 
-TEST_F(ShapeTableTest, KeepsOnlySoManyWithoutPods) {
+TEST_F(ShapeTableTest, KeepsALimitedNumberOfUnusedShapes) {
   const int many = static_cast<int>(ShapeTable::kMaxIdle) + 10;
   const ShapeId held = acquire(numbered(many));
   for (int i = 0; i < many; ++i) table.release(acquire(numbered(i)));
@@ -78,7 +78,7 @@ TEST_F(ShapeTableTest, KeepsOnlySoManyWithoutPods) {
   EXPECT_EQ(acquire(numbered(many)), held);
 }
 
-TEST_F(ShapeTableTest, NeverKeepsLongOnes) {
+TEST_F(ShapeTableTest, AVeryLargeUnusedShapeIsDroppedImmediately) {
   auto pod = makePod("a");
   for (int i = 0; i < 200; ++i) pod.tolerateKey("k" + std::to_string(i));
   table.release(acquire(pod));

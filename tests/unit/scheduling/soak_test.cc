@@ -1,10 +1,10 @@
-// Thousands of random steps through a whole Scheduler against the naive evaluator: pods, nodes,
-// volumes and how many a node takes, placed pods that are relabelled, resized or begin to
-// terminate, other schedulers, binds that succeed, fail or stay unknown, and a watch that lags.
-//  - a pod is only ever bound where the naive evaluator allows it, and is only ever called
-//    unschedulable when no node is allowed;
-//  - when all is quiet, no pod waits that would fit somewhere: no wake-up was lost;
-//  - no pod is bound twice, every pod of ours is accounted for.
+// Runs thousands of random steps through a whole Scheduler, and compares it with a naive evaluator.
+// The steps change pods, nodes, volumes and volume limits, and add pods of other schedulers. Binds
+// succeed, fail or have an unknown outcome, and the watch lags. The test checks that:
+//  - a pod is bound only where the naive evaluator allows it, and is reported as unschedulable only
+//    if no node is allowed;
+//  - once the cluster is idle, no pending pod would fit, which shows that no requeue was missed;
+//  - no pod is bound twice, and none of our pods is lost.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -28,8 +28,8 @@ using namespace std::chrono_literals;
 using kubeapi::PodPtr;
 using scheduling::BindOutcome;
 
-// Every second run has a profile with all scores that depend on nodes alone, so that each cached
-// score is compared with one computed anew.
+// Odd seeds use a profile with all the scores that depend only on the node, so that each cached
+// score is compared with a freshly computed one.
 HarnessOptions optionsOf(std::uint64_t seed) {
   HarnessOptions options;
   // The naive evaluator learns of a decision from its bind, so binds must not wait.
@@ -95,7 +95,7 @@ class Soak {
     }
   }
 
-  // Lets everything come to rest, then checks what must hold at rest.
+  // Runs until the cluster is idle, and then checks the invariants of an idle cluster.
   void rest(int rounds = 12) {
     // A pod whose backoff ends in the last round still needs the answer to its bind.
     for (int round = 0; round < rounds || !unanswered_.empty(); ++round) {
@@ -122,7 +122,7 @@ class Soak {
     for (std::size_t i = placed_.size() / 2; i > 0; --i) removePod();
   }
 
-  // One change, and nothing else that could wake a pod in its place.
+  // Makes a single change, so that no other event can requeue a pod and hide a missed requeue.
   void changeOne() {
     switch (rng_.below(5)) {
       case 0:
@@ -147,8 +147,8 @@ class Soak {
     h_.add(pod);
   }
 
-  // Wants to be on the node of the others of its kind. When that is full, it waits until none of
-  // them is of this kind any more.
+  // Returns a pod with required affinity to the pods that share its label. If their node is full,
+  // it waits until no pod has that label any more.
   PodBuilder companion(const std::string& name) {
     const std::string kind = make_.pick({"u", "v", "w"});
     return makePod(name)
@@ -216,7 +216,7 @@ class Soak {
     h_.scheduler->handle(scheduling::PodChange{before, after});
   }
 
-  // Also of nodes that are not there: their CSINode may come first, or stay.
+  // The node need not exist, because a CSINode can appear before its node or outlive it.
   void setVolumeLimit() {
     const std::string node = make_.nodeName();
     if (rng_.below(3) == 0) {
@@ -366,11 +366,11 @@ class Soak {
   base::Rng rng_;
   RandomObjects make_;
   SchedulerHarness h_;
-  NaiveCluster view_;                             // as the scheduler must see it
-  std::map<std::string, PodPtr> pending_;         // not seen bound yet
-  std::map<std::string, PodPtr> placed_;          // seen on a node
-  std::map<std::string, std::string> on_server_;  // ours, bound: node
-  std::set<std::string> unseen_;                  // bound, the watch has not shown it
+  NaiveCluster view_;                             // the state that the scheduler should have
+  std::map<std::string, PodPtr> pending_;         // pods not yet seen as bound
+  std::map<std::string, PodPtr> placed_;          // pods seen as bound
+  std::map<std::string, std::string> on_server_;  // the node of each pod that we bound
+  std::set<std::string> unseen_;                  // bound pods that the watch has not shown
   std::set<std::string> gone_;
   std::map<std::string, std::string> told_;
   std::vector<scheduling::BindRequest> unanswered_;
@@ -387,7 +387,7 @@ TEST_P(SchedulerSoak, AgreesWithTheNaiveEvaluatorAndLosesNothing) {
   for (int round = 0; round < 4 && !HasFailure(); ++round) {
     for (int i = 0; i < 500 && !HasFailure(); ++i) soak.step();
     soak.rest();
-    // Room is freed and nothing else happens: only the right wake-ups bring pods onto it.
+    // Only pod deletions follow, so their queueing hints alone must requeue the pending pods.
     soak.freeSome();
     soak.rest();
     for (int i = 0; i < 50 && !HasFailure(); ++i) {

@@ -1,4 +1,4 @@
-// Scheduler::dump: what waits and why, what nodes hold, with limits.
+// Tests Scheduler::dump, which shows a limited number of pending pods and nodes.
 #include "scheduling/report/state_dump.h"
 
 #include <gmock/gmock.h>
@@ -29,7 +29,7 @@ std::vector<std::string> namesIn(const StateDump& dump) {
   return names;
 }
 
-TEST(StateDump, TellsWhatAPodWaitsForAndHowLong) {
+TEST(StateDump, ShowsWhyAndHowLongAPodHasBeenPending) {
   SchedulerHarness h;
   h.add(makeNode("a").cpu("1").memory("1Gi"));
   h.add(makePod("big").cpu("2"));
@@ -72,7 +72,7 @@ TEST(StateDump, APodThatIsBeingBoundIsInFlightAndAssumed) {
   EXPECT_EQ(h.metrics.value("scheduler_goroutines", "operation=binding"), 0);
 }
 
-TEST(StateDump, NodesTellWhatTheyHaveAndWhatIsAskedOfThem) {
+TEST(StateDump, ShowsTheAllocatableAndRequestedResourcesOfNodes) {
   SchedulerHarness h;
   h.add(makeNode("a").cpu("4").memory("8Gi").pods("10"));
   h.add(makePod("p").cpu("1500m"));
@@ -89,7 +89,7 @@ TEST(StateDump, NodesTellWhatTheyHaveAndWhatIsAskedOfThem) {
   EXPECT_FALSE(dump.consistent.has_value());
 }
 
-TEST(StateDump, ShowsNoMoreThanItsLimitAndThoseThatWaitLongestFirst) {
+TEST(StateDump, ShowsTheLongestWaitingPodsUpToTheLimit) {
   SchedulerHarness h;
   for (const char* name : {"first", "second", "third"}) {
     h.add(makePod(name));
@@ -108,7 +108,7 @@ TEST(StateDump, ShowsNoMoreThanItsLimitAndThoseThatWaitLongestFirst) {
   EXPECT_THAT(namesIn(h.scheduler->dump(request)), IsEmpty());
 }
 
-TEST(StateDump, ANodeThatOnlyAPodNamesIsNotShown) {
+TEST(StateDump, AMissingNodeIsNotShownEvenIfAPodRefersToIt) {
   SchedulerHarness h;
   h.add(makePod("lost").node("gone"));
   EXPECT_THAT(h.scheduler->dump(nodes("gone")).shown_nodes, IsEmpty());

@@ -1,4 +1,4 @@
-// Tentative placements: rolled back or committed, for one pod or for several.
+// Tests that a Trial rolls back its tentative placements and the steps that plugins registered.
 #include "scheduling/cache/trial.h"
 
 #include <gtest/gtest.h>
@@ -23,7 +23,7 @@ class TrialTest : public ::testing::Test {
   [[nodiscard]] std::int64_t requestedCpu(const char* name) const {
     return cache_.state().requested(placement::kCpu, node(name));
   }
-  // Two pods of one group, each on its node.
+  // Places two pods on different nodes.
   void place(Trial& trial) {
     trial.putOn(first_, node("a"));
     trial.putOn(second_, node("b"));

@@ -1,4 +1,4 @@
-// What users see differs with the version of Kubernetes: each difference on both sides of it.
+// Tests each user-visible difference between Kubernetes versions, before and after the change.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -25,7 +25,7 @@ struct VersionHarness : SchedulerHarness {
 
 // ---- messages ----
 
-TEST(Versions, Until136ClaimsAreMentioned) {
+TEST(Versions, Until136TheMessageMentionsClaims) {
   for (const int minor : {35, 36, 37}) {
     VersionHarness h(minor);
     h.add(node("n"));
@@ -38,7 +38,7 @@ TEST(Versions, Until136ClaimsAreMentioned) {
   }
 }
 
-TEST(Versions, WithoutPreemptionOnlyClaimsAreMentioned) {
+TEST(Versions, Until136TheMessageMentionsClaimsEvenWithoutPreemption) {
   for (const int minor : {36, 37}) {
     HarnessOptions off = optionsOf(minor);
     disable(off.profile, "DefaultPreemption");
@@ -51,7 +51,7 @@ TEST(Versions, WithoutPreemptionOnlyClaimsAreMentioned) {
   }
 }
 
-TEST(Versions, Since137ASuccessfulPreemptionSaysSo) {
+TEST(Versions, Since137TheMessageReportsASuccessfulPreemption) {
   for (const int minor : {36, 37}) {
     VersionHarness h(minor);
     h.add(node("n"));
@@ -72,7 +72,7 @@ TEST(Versions, Since137ASuccessfulPreemptionSaysSo) {
 TEST(Versions, In135MissingFeaturesAreNamed) {
   for (const int minor : {35, 36}) {
     HarnessOptions made = optionsOf(minor);
-    made.features.node_declared_features = true;  // a feature gate
+    made.features.node_declared_features = true;  // the feature gate is off by default in 1.35
     SchedulerHarness h(made);
     h.add(node("n"));
     PodBuilder pod = makePod("p").preemptNever();
@@ -87,7 +87,7 @@ TEST(Versions, In135MissingFeaturesAreNamed) {
   }
 }
 
-// ---- what fits ----
+// ---- filters ----
 
 TEST(Versions, ARestartOfAllContainersNeedsAFeatureSince136) {
   for (const int minor : {35, 36}) {
@@ -101,7 +101,7 @@ TEST(Versions, ARestartOfAllContainersNeedsAFeatureSince136) {
   }
 }
 
-TEST(Versions, ResizedPodsLeaveMoreRoomSince137) {
+TEST(Versions, ResizedPodsLeaveMoreCapacitySince137) {
   for (const int minor : {36, 37}) {
     VersionHarness h(minor);
     h.add(node("n"));
@@ -136,7 +136,7 @@ TEST(Versions, ComparisonOperatorsOfTolerationsNeedTheirGate) {
   }
 }
 
-TEST(Versions, LabelKeysOfSpreadingNeedTheirGate) {
+TEST(Versions, MatchLabelKeysOfSpreadConstraintsNeedTheirGate) {
   for (const bool on : {false, true}) {
     HarnessOptions made = optionsOf(37);
     made.features.match_label_keys_in_pod_topology_spread = on;
@@ -170,7 +170,7 @@ TEST(Versions, AnIdleSchedulerWaitsForBackoffsWithoutTheGate) {
   }
 }
 
-TEST(Versions, OtherFeaturesTakeEffectWhileRunning) {
+TEST(Versions, ChangedFeatureGatesTakeEffectWithoutARestart) {
   HarnessOptions made = optionsOf(36);
   SchedulerHarness h(made);
   h.add(node("n").taint("sla", "950"));
@@ -204,7 +204,7 @@ struct DriverHarness : SchedulerHarness {
   }
 };
 
-TEST(Versions, Since137ADriverMayBeNeededOnTheNode) {
+TEST(Versions, Since137ACsiDriverCanRequireItsPresenceOnTheNode) {
   EXPECT_EQ(DriverHarness(optionsOf(36), true).boundTo("p"), "n");
   EXPECT_EQ(DriverHarness(optionsOf(37), false).boundTo("p"), "n");
   DriverHarness h(optionsOf(37), true);
@@ -221,7 +221,7 @@ TEST(Versions, Since137ADriverMayBeNeededOnTheNode) {
   EXPECT_EQ(h.boundTo("p"), "n") << "a driver without a limit wakes the pod, too";
 }
 
-TEST(Versions, In135TheGateNeedsEveryDriverOnTheNode) {
+TEST(Versions, In135VolumeLimitScalingRequiresEveryDriverOnTheNode) {
   for (const int minor : {35, 36}) {
     HarnessOptions made = optionsOf(minor);
     made.features.volume_limit_scaling = true;
@@ -248,7 +248,7 @@ TEST(Versions, Since137TheNodeWithTheMostStorageIsPreferred) {
   }
 }
 
-TEST(Versions, APodThatWaitsForItsVolumesShowsItsNodeIfTheGateIsOn) {
+TEST(Versions, APodThatWaitsForItsVolumesIsNominatedIfTheGateIsOn) {
   for (const bool on : {false, true}) {
     HarnessOptions made = optionsOf(37);
     made.features.nominated_node_name_for_expectation = on;
@@ -270,7 +270,7 @@ scheduling::VolumePlan::Provision provision(const char* cls, const char* request
           capacity == nullptr ? nullptr : makeCapacity("pool", cls, capacity, "host", "a")};
 }
 
-TEST(StorageScore, IsTheMeanOfTheClassesOnTheCurve) {
+TEST(StorageScore, IsTheMeanOfTheCurveOverTheStorageClasses) {
   const auto curve = scheduling::curveOf(scheduling::VolumeBindingArgs().shape);
   scheduling::VolumePlan plan;
   EXPECT_EQ(storageScore(plan, curve), 0) << "nothing to make";
@@ -290,7 +290,7 @@ TEST(StorageScore, IsTheMeanOfTheClassesOnTheCurve) {
 
 // ---- preemption and bindings ----
 
-TEST(Versions, Since136AVictimInMemoryIsToldSo) {
+TEST(Versions, Since136ThePreemptedEventSaysIfTheVictimWasNotYetBound) {
   for (const int minor : {35, 36}) {
     VersionHarness h(minor);
     h.add(node("n"));
@@ -320,7 +320,8 @@ TEST(Versions, Since137ABindIsRepeatedWhileTheServerIsNotAvailable) {
     EXPECT_THAT(h.binder.requests, SizeIs(minor < 37 ? 1 : 2));
     EXPECT_THAT(h.notes("FailedScheduling"), SizeIs(minor < 37 ? 1 : 0));
     if (minor < 37) continue;
-    // An error of the server: the pod may be bound, and is read first.
+    // After a server error the pod may be bound, so the scheduler reads it before repeating the
+    // bind.
     h.answerBind(1, BindOutcome::kUnknown, "etcd is away");
     h.scheduler->handle(scheduling::PodReadAnswer{h.binder.requests[0].pod, makePod("p").build()});
     h.advance(50ms);
@@ -348,7 +349,7 @@ TEST(Versions, AConflictingBindIsNotRepeated) {
 
 // ---- metrics ----
 
-TEST(Versions, WaitingPodsHaveOtherEventsSince137) {
+TEST(Versions, QueueMetricsHaveDifferentEventLabelsSince137) {
   for (const int minor : {36, 37}) {
     VersionHarness h(minor);
     const auto active = [&](const char* event) {
@@ -381,8 +382,9 @@ TEST(Versions, WaitingPodsHaveOtherEventsSince137) {
   }
 }
 
-// An extender may know which pods hold what a pod needs, although all filters accept the node.
-TEST(Versions, Since138ExtendersGetTheNodesThatOnlyTheyReject) {
+// All filters accept the node, but an extender rejects it. That extender may know which pods to
+// evict.
+TEST(Versions, Since138ExtendersCanPreemptOnNodesThatOnlyTheyReject) {
   for (const int minor : {37, 38}) {
     HarnessOptions made = optionsOf(minor);
     made.extenders = {{"http://extender", true, false, true, false, {}}};

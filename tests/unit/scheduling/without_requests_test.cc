@@ -1,4 +1,4 @@
-// Pods without requests, through the whole scheduler.
+// Tests pods without requests in a whole scheduler.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -11,7 +11,7 @@
 namespace stowage::testing {
 namespace {
 
-// Each counts as 100m: a node of 4 cpu takes 40 of them while another one has fewer.
+// Each pod counts as 100m, so a node with 4 cores takes at most 40 while another node has fewer.
 TEST(PodsWithoutRequests, DoNotAllLandOnOneNode) {
   for (const auto mode : {placement::PackingMode::kConsolidate, placement::PackingMode::kPack}) {
     HarnessOptions options;

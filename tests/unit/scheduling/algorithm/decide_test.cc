@@ -1,4 +1,5 @@
-// decide() alone: a view of the cluster and a pod go in, a value comes out, and nothing changes.
+// Tests decide() in isolation. It takes a view of the cluster and a pod, and returns a decision
+// without changing either.
 #include "scheduling/algorithm/decide.h"
 
 #include <gtest/gtest.h>
@@ -61,7 +62,7 @@ TEST_F(DecideTest, TheSameClusterGivesTheSameNode) {
   EXPECT_EQ(selected(decide(makePod("p").cpu("1"))), first);
 }
 
-TEST_F(DecideTest, ANodeWherePreBindFailedComesLast) {
+TEST_F(DecideTest, ANodeWherePreBindFailedIsTheLastChoice) {
   addNode("a");
   addNode("b");
   const kubeapi::PodPtr pod = makePod("p").cpu("1");
@@ -82,7 +83,7 @@ TEST_F(DecideTest, AnUnschedulablePodGetsTheReasons) {
   EXPECT_TRUE(rejected->ends_nomination);
 }
 
-TEST_F(DecideTest, VictimsAreNamedAndStayOnTheirNode) {
+TEST_F(DecideTest, PreemptionNamesVictimsWithoutRemovingThemFromTheCache) {
   addNode("a");
   const kubeapi::PodPtr low = makePod("low").cpu("4").node("a");
   cache_.setPlaced(low);

@@ -1,4 +1,4 @@
-// HTTP extenders through the whole scheduler: what they are asked, and what their answers do.
+// Tests when a whole scheduler calls HTTP extenders, and how it uses their responses.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -56,7 +56,7 @@ class ExtendersTest : public ::testing::Test {
     h().scheduler->handle(answer);
     h().settle();
   }
-  // The last question is answered: those nodes are allowed, the others rejected.
+  // Answers the last extender call: allows the nodes in `scores` and rejects the others.
   void allow(const std::vector<std::pair<std::string, std::int64_t>>& scores,
              const std::string& reason = "no", bool unresolvable = false) {
     ExtenderAnswer answer = answerTo(question());
@@ -98,7 +98,7 @@ TEST_F(ExtendersTest, ScoresAreAddedToOurOwn) {
   start({extender(kPrioritize)});
   h().add(node("a"));
   h().add(node("b"));
-  h().add(makePod("x").cpu("1").node("a"));  // packing prefers it
+  h().add(makePod("x").cpu("1").node("a"));  // makes Packing prefer node a
   h().add(makePod("p").cpu("1"));
   h().settle();
   allow({{"a", 0}, {"b", 0}});
@@ -109,7 +109,7 @@ TEST_F(ExtendersTest, ScoresAreAddedToOurOwn) {
   EXPECT_EQ(h().boundTo("q"), "b") << "100 is all that packing can say against it";
 }
 
-TEST_F(ExtendersTest, AMonstrousScoreDecidesAndBreaksNothing) {
+TEST_F(ExtendersTest, ExtremeScoresDoNotOverflow) {
   start({extender(kPrioritize)});
   h().add(node("a"));
   h().add(node("b"));
@@ -119,7 +119,7 @@ TEST_F(ExtendersTest, AMonstrousScoreDecidesAndBreaksNothing) {
   EXPECT_EQ(h().boundTo("p"), "b");
 }
 
-TEST_F(ExtendersTest, APodThatConcernsNoneIsNotAsked) {
+TEST_F(ExtendersTest, AreNotCalledForAPodWithoutAManagedResource) {
   start({extender(kFilter, {Symbol("example.com/gpu")})});
   h().add(node("a").allocatable("example.com/gpu", "4"));
   h().add(makePod("plain").cpu("1"));
@@ -135,7 +135,7 @@ TEST_F(ExtendersTest, APodThatConcernsNoneIsNotAsked) {
   EXPECT_THAT(h().extenders.questions, SizeIs(2));
 }
 
-TEST_F(ExtendersTest, ANodeAloneIsFilteredButNotScored) {
+TEST_F(ExtendersTest, PrioritizeIsSkippedIfOnlyOneNodeFits) {
   start({extender(kPrioritize)});
   h().add(node("a"));
   h().add(makePod("p").cpu("1"));
@@ -144,7 +144,7 @@ TEST_F(ExtendersTest, ANodeAloneIsFilteredButNotScored) {
   EXPECT_EQ(h().boundTo("p"), "a");
 }
 
-TEST_F(ExtendersTest, NoFeasibleNodeNoQuestion) {
+TEST_F(ExtendersTest, AreNotCalledIfNoNodeIsFeasible) {
   start({extender(kFilter)});
   h().add(node("a"));
   h().add(makePod("p").cpu("9"));
@@ -153,7 +153,7 @@ TEST_F(ExtendersTest, NoFeasibleNodeNoQuestion) {
   EXPECT_THAT(h().notes("FailedScheduling"), SizeIs(1));
 }
 
-TEST_F(ExtendersTest, RejectionsAreWordedAndWaitForAnyEvent) {
+TEST_F(ExtendersTest, ARejectedPodShowsTheReasonAndIsRetriedOnAnyEvent) {
   start({extender(kFilter)});
   h().add(node("a"));
   h().add(node("b"));
@@ -169,13 +169,13 @@ TEST_F(ExtendersTest, RejectionsAreWordedAndWaitForAnyEvent) {
   h().advance(2s);
   h().settle();
   EXPECT_THAT(h().extenders.questions, SizeIs(1)) << "nothing has happened";
-  // Of no use to a filter of ours.
+  // None of the built-in filters would retry the pod for this label change.
   h().scheduler->handle(scheduling::NodeChange{nullptr, node("small").cpu("1").label("a", "b")});
   h().settle();
   EXPECT_THAT(h().extenders.questions, SizeIs(2));
 }
 
-TEST_F(ExtendersTest, NodesLeftOutWithoutAWordAreCountedOnly) {
+TEST_F(ExtendersTest, NodesRejectedWithoutAReasonAreOnlyCounted) {
   start({extender(kFilter)});
   h().add(node("a"));
   h().add(makePod("p").cpu("1"));
@@ -186,7 +186,7 @@ TEST_F(ExtendersTest, NodesLeftOutWithoutAWordAreCountedOnly) {
               ::testing::StartsWith("0/1 nodes are available: no new claims"));
 }
 
-TEST_F(ExtendersTest, AnEventDuringTheQuestionIsNotLost) {
+TEST_F(ExtendersTest, AnEventDuringTheCallIsNotLost) {
   start({extender(kFilter)});
   h().add(node("a"));
   h().add(makePod("p").cpu("1"));
@@ -216,7 +216,7 @@ TEST_F(ExtendersTest, AnErrorFailsTheAttemptAndIsTriedAgain) {
   EXPECT_EQ(h().boundTo("p"), "a");
 }
 
-TEST_F(ExtendersTest, ExtendersThatTakeNoQuestionFailTheAttempt) {
+TEST_F(ExtendersTest, TheAttemptFailsIfTheExtenderQueueIsFull) {
   start({extender(kFilter)});
   h().extenders.full = true;
   h().add(node("a"));
@@ -225,7 +225,7 @@ TEST_F(ExtendersTest, ExtendersThatTakeNoQuestionFailTheAttempt) {
   EXPECT_THAT(h().notes("FailedScheduling"), ElementsAre("the extenders cannot be asked now"));
 }
 
-TEST_F(ExtendersTest, OthersAreDecidedMeanwhileAndTurnsComeByPriority) {
+TEST_F(ExtendersTest, CallsAreMadeInPriorityOrderAndBlockNoOtherPods) {
   start({extender(kFilter, {Symbol("example.com/gpu")})});
   h().add(node("a").allocatable("example.com/gpu", "8"));
   h().add(makePod("first").request("example.com/gpu", "1"));
@@ -247,7 +247,7 @@ TEST_F(ExtendersTest, OthersAreDecidedMeanwhileAndTurnsComeByPriority) {
   EXPECT_EQ(h().boundTo("low"), "a");
 }
 
-TEST_F(ExtendersTest, HoweverManyWaitForThemOthersAreDecided) {
+TEST_F(ExtendersTest, ManyPodsWaitingForExtendersBlockNoOtherPods) {
   constexpr int kMany = 300;
   start({extender(kFilter, {Symbol("example.com/gpu")})});
   h().add(node("a").allocatable("example.com/gpu", "1k").allocatable("pods", "1k"));
@@ -266,7 +266,7 @@ TEST_F(ExtendersTest, HoweverManyWaitForThemOthersAreDecided) {
   EXPECT_THAT(h().extenders.questions, SizeIs(kMany + 1));
 }
 
-TEST_F(ExtendersTest, ANodeThatFilledUpMeanwhileIsNotTaken) {
+TEST_F(ExtendersTest, ANodeThatFillsUpDuringTheCallIsNotSelected) {
   start({extender(kFilter, {Symbol("example.com/gpu")})});
   h().add(node("a").allocatable("example.com/gpu", "8"));
   h().add(node("b").allocatable("example.com/gpu", "8"));
@@ -277,7 +277,7 @@ TEST_F(ExtendersTest, ANodeThatFilledUpMeanwhileIsNotTaken) {
   EXPECT_EQ(h().boundTo("p"), "b");
 }
 
-TEST_F(ExtendersTest, WhenOnlyNodesAreLeftThatTheyWereNotAskedAboutTheyAreAskedAgain) {
+TEST_F(ExtendersTest, AreCalledAgainIfOnlyNodesAddedDuringTheCallFit) {
   start({extender(kFilter)});
   h().add(node("a"));
   h().add(makePod("p").cpu("3"));
@@ -292,7 +292,7 @@ TEST_F(ExtendersTest, WhenOnlyNodesAreLeftThatTheyWereNotAskedAboutTheyAreAskedA
   EXPECT_EQ(h().boundTo("p"), "b");
 }
 
-TEST_F(ExtendersTest, APodThatGoesWhileItsQuestionIsOutIsForgotten) {
+TEST_F(ExtendersTest, APodThatIsDeletedDuringTheCallIsForgotten) {
   start({extender(kFilter)});
   h().add(node("a"));
   h().add(makePod("p").cpu("1"));
@@ -308,7 +308,7 @@ TEST_F(ExtendersTest, APodThatGoesWhileItsQuestionIsOutIsForgotten) {
   EXPECT_THAT(h().binder.requests, SizeIs(1));
 }
 
-TEST_F(ExtendersTest, AnswersToNothingAreIgnored) {
+TEST_F(ExtendersTest, UnexpectedAndDuplicateResponsesAreIgnored) {
   start({extender(kFilter)});
   h().add(node("a"));
   h().add(makePod("p").cpu("1"));
@@ -324,7 +324,7 @@ TEST_F(ExtendersTest, AnswersToNothingAreIgnored) {
   EXPECT_THAT(h().binder.requests, SizeIs(1));
 }
 
-TEST_F(ExtendersTest, NodesThatTheyMadeUpAreNotTaken) {
+TEST_F(ExtendersTest, UnknownNodesInAResponseAreIgnored) {
   start({extender(kFilter)});
   h().add(node("a"));
   h().add(makePod("p").cpu("1"));
@@ -340,7 +340,7 @@ TEST_F(ExtendersTest, NodesThatTheyMadeUpAreNotTaken) {
               ::testing::StartsWith("0/1 nodes are available: 1 because."));
 }
 
-TEST_F(ExtendersTest, APodWhoseLabelsChangeMeanwhileIsAskedAboutAnew) {
+TEST_F(ExtendersTest, AreCalledAgainIfThePodsLabelsChangeDuringTheCall) {
   start({extender(kFilter)});
   h().add(node("a"));
   h().add(makePod("p").cpu("1"));
@@ -353,7 +353,7 @@ TEST_F(ExtendersTest, APodWhoseLabelsChangeMeanwhileIsAskedAboutAnew) {
   EXPECT_EQ(h().boundTo("p"), "a");
 }
 
-TEST_F(ExtendersTest, TheBindingExtenderIsNamedAndItsFailureToldAsItIs) {
+TEST_F(ExtendersTest, TheBindGoesToTheBindingExtenderAndItsErrorIsReported) {
   start({extender(kFilter), extender(kBind)});
   h().add(node("a"));
   h().add(makePod("p").cpu("1"));
@@ -366,7 +366,7 @@ TEST_F(ExtendersTest, TheBindingExtenderIsNamedAndItsFailureToldAsItIs) {
   EXPECT_THAT(h().notes("FailedScheduling"), ElementsAre("no device left"));
 }
 
-TEST_F(ExtendersTest, AnExtenderThatSaysNothingToABindingIsToldWhenThePodIsNotBound) {
+TEST_F(ExtendersTest, ABindTimeoutIsReportedOnceAReadShowsThePodUnbound) {
   start({extender(kBind)});
   h().add(node("a"));
   h().add(makePod("p").cpu("1"));
@@ -379,7 +379,7 @@ TEST_F(ExtendersTest, AnExtenderThatSaysNothingToABindingIsToldWhenThePodIsNotBo
   EXPECT_THAT(h().notes("FailedScheduling"), ElementsAre("no answer in time"));
 }
 
-// A node full of a low priority pod, and a pod of higher priority that wants it.
+// Two nodes are full of pods with low priorities, and a pod with a high priority is pending.
 class ExtendedPreemptionTest : public ExtendersTest {
  protected:
   void SetUp() override {
@@ -424,7 +424,7 @@ TEST_F(ExtendedPreemptionTest, ExtendersNarrowTheCandidatesAndChooseTheVictims) 
   EXPECT_EQ(h().evictor.evictions[0].victim.name, "mid-b");
 }
 
-TEST_F(ExtendedPreemptionTest, WithoutACandidateLeftNobodyIsEvicted) {
+TEST_F(ExtendedPreemptionTest, NoPodIsEvictedIfExtendersRejectAllCandidates) {
   give(answerTo(question()));
   EXPECT_THAT(h().evictor.nominations, IsEmpty());
   EXPECT_THAT(h().notes("FailedScheduling"),
@@ -432,7 +432,7 @@ TEST_F(ExtendedPreemptionTest, WithoutACandidateLeftNobodyIsEvicted) {
                           "deallocate, preemption: no candidate node for preemption"));
 }
 
-TEST_F(ExtendedPreemptionTest, VictimsThatAreNotThereOrMoreImportantAreRefused) {
+TEST_F(ExtendedPreemptionTest, VictimsOnAnotherNodeOrWithoutALowerPriorityAreRefused) {
   leave("b", {"uid-default-low-a"});
   EXPECT_THAT(h().evictor.nominations, IsEmpty());
   ASSERT_THAT(h().notes("FailedScheduling"), SizeIs(1));
@@ -449,7 +449,7 @@ TEST_F(ExtendedPreemptionTest, VictimsThatAreNotThereOrMoreImportantAreRefused) 
               ::testing::EndsWith("whose priority is not lower"));
 }
 
-TEST_F(ExtendedPreemptionTest, AVictimThatLeftMeanwhileNeedsNoEviction) {
+TEST_F(ExtendedPreemptionTest, AVictimThatIsDeletedDuringTheCallIsNoError) {
   h().remove(h().seen("low-b"));
   h().add(makePod("filler").cpu("2").node("b").priority(100));
   leave("b", {"uid-default-low-b", "uid-default-mid-b"});
@@ -457,14 +457,14 @@ TEST_F(ExtendedPreemptionTest, AVictimThatLeftMeanwhileNeedsNoEviction) {
   EXPECT_EQ(h().evictor.nominations[0].nominated_node, "b");
 }
 
-TEST_F(ExtendedPreemptionTest, RoomThatCameMeanwhileIsTakenInstead) {
+TEST_F(ExtendedPreemptionTest, CapacityFreedDuringTheCallIsUsedInsteadOfPreemption) {
   h().remove(h().seen("low-a"));
   leave("b", {"uid-default-low-b"});
   EXPECT_THAT(h().evictor.nominations, IsEmpty());
   EXPECT_EQ(h().boundTo("high"), "a");
 }
 
-TEST_F(ExtendersTest, ThePromisedNodeIsAskedAboutFirst) {
+TEST_F(ExtendersTest, AreAskedAboutTheNominatedNodeFirst) {
   start({extender(kFilter | kPrioritize)});
   h().add(node("a"));
   h().add(node("b"));

@@ -1,5 +1,5 @@
-// A whole scheduler on nodes of which one is bad: pods go to others first, and to the bad one when
-// nothing else is left.
+// Tests that a whole scheduler avoids a node where pods have failed, and uses that node only if no
+// other one fits.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -27,7 +27,7 @@ class AvoidanceTest : public ::testing::Test {
     made.cpu("500m").memory("256Mi").ns(ns).owner("ReplicaSet", owner);
     return made;
   }
-  // Places the pod; returns its node.
+  // Schedules the pod and returns its node.
   std::string place(const kubeapi::PodPtr& pod) {
     h.add(pod);
     h.settle();
@@ -75,15 +75,16 @@ TEST_F(AvoidanceTest, APodInACrashLoopSendsTheNextReplicaElsewhere) {
   change("web-0", [](kubeapi::Pod& pod) { pod.status.restarts = 2; });
   EXPECT_EQ(place(pod("web-1", "web")), bad);
   change("web-0", [](kubeapi::Pod& pod) { pod.status.restarts = 3; });
-  ready("web-0");  // without a readiness probe, between two crashes
+  // Without a readiness probe, the pod is ready between two crashes.
+  ready("web-0");
   h.clock.advance(30s);
   ready("web-0", false);
   h.clock.advance(1min);
   EXPECT_NE(place(pod("web-2", "web")), bad);
 }
 
-// For example, its database was not up yet.
-TEST_F(AvoidanceTest, APodThatStaysReadyAfterItsCrashesClearsTheNode) {
+// The pod may have crashed for an unrelated reason, such as its database not being up yet.
+TEST_F(AvoidanceTest, ANodeIsNotAvoidedIfThePodStaysReadyAfterItsCrashes) {
   nodes({"a", "b"});
   const std::string node = place(pod("web-0", "web"));
   change("web-0", [](kubeapi::Pod& pod) { pod.status.restarts = 3; });
@@ -92,7 +93,7 @@ TEST_F(AvoidanceTest, APodThatStaysReadyAfterItsCrashesClearsTheNode) {
   EXPECT_EQ(place(pod("web-1", "web")), node);
 }
 
-TEST_F(AvoidanceTest, RestartsOfAPodThatHasRunForLongSayNothing) {
+TEST_F(AvoidanceTest, RestartsOfALongRunningPodAreIgnored) {
   nodes({"a", "b"});
   const std::string node = place(pod("web-0", "web").created(h.clock.wallNow()));
   h.clock.advance(5min);
@@ -100,7 +101,7 @@ TEST_F(AvoidanceTest, RestartsOfAPodThatHasRunForLongSayNothing) {
   EXPECT_EQ(place(pod("web-1", "web")), node);
 }
 
-TEST_F(AvoidanceTest, AfterTenMinutesTheNodeIsLikeAnyOther) {
+TEST_F(AvoidanceTest, ANodeIsAvoidedForOnlyTenMinutes) {
   nodes({"a", "b"});
   const std::string bad = place(pod("web-0", "web"));
   fail("web-0");
@@ -108,7 +109,7 @@ TEST_F(AvoidanceTest, AfterTenMinutesTheNodeIsLikeAnyOther) {
   EXPECT_EQ(place(pod("web-1", "web")), bad);
 }
 
-TEST_F(AvoidanceTest, ItIsAPreferenceThePodGoesToTheBadNodeWhenNoOtherTakesIt) {
+TEST_F(AvoidanceTest, AnAvoidedNodeIsUsedIfNoOtherNodeFits) {
   nodes({"a"});
   ASSERT_EQ(place(pod("web-0", "web")), "a");
   fail("web-0");
@@ -117,8 +118,9 @@ TEST_F(AvoidanceTest, ItIsAPreferenceThePodGoesToTheBadNodeWhenNoOtherTakesIt) {
   EXPECT_EQ(place(pod("web-2", "web")), "b");
 }
 
-// With --force --grace-period=0 the last state has no deletion time, like that of a completed pod.
-TEST_F(AvoidanceTest, APodThatIsDeletedByForceHasNotCompleted) {
+// After a deletion with --force --grace-period=0, the pod's last state has no deletionTimestamp,
+// just like that of a completed pod.
+TEST_F(AvoidanceTest, AForceDeletedPodDoesNotCountAsCompleted) {
   nodes({"a"});
   place(pod("web-0", "web"));
   fail("web-0");
@@ -129,7 +131,7 @@ TEST_F(AvoidanceTest, APodThatIsDeletedByForceHasNotCompleted) {
   EXPECT_EQ(place(pod("web-2", "web")), "b");
 }
 
-TEST_F(AvoidanceTest, OfBadNodesTheOneWithTheFewestFailuresIsTaken) {
+TEST_F(AvoidanceTest, IfAllNodesAreAvoidedTheOneWithTheFewestFailuresIsUsed) {
   nodes({"a", "b", "c"});
   std::map<std::string, int> failures;
   for (int i = 0; i < 9; ++i) {
@@ -152,7 +154,7 @@ TEST_F(AvoidanceTest, ARefusedBindingSendsThePodToAnotherNode) {
   EXPECT_NE(h.boundTo("web-0"), refused);
 }
 
-TEST_F(AvoidanceTest, ABindingThatTheApiServerDidNotJudgeSaysNothingAboutTheNode) {
+TEST_F(AvoidanceTest, ANodeIsNotAvoidedAfterABindFailsWithAConnectionError) {
   nodes({"a", "b"});
   h.add(pod("web-0", "web"));
   h.settle();
@@ -164,8 +166,8 @@ TEST_F(AvoidanceTest, ABindingThatTheApiServerDidNotJudgeSaysNothingAboutTheNode
   EXPECT_EQ(h.boundTo("web-0"), chosen);
 }
 
-// The API server still shows the nomination that a preemption wrote.
-TEST_F(AvoidanceTest, SoDoesOneOnTheNodeThatThePodWasPromised) {
+// The pod's status still has the nomination from an earlier preemption.
+TEST_F(AvoidanceTest, ARefusedBindingSendsThePodAwayFromItsNominatedNode) {
   nodes({"a", "b"});
   h.add(pod("web-0", "web").nominated("b"));
   h.settle();
@@ -177,7 +179,7 @@ TEST_F(AvoidanceTest, SoDoesOneOnTheNodeThatThePodWasPromised) {
   EXPECT_EQ(h.boundTo("web-0"), "a");
 }
 
-// What people do when a pod does not start: they delete it, and expect another node to be tried.
+// Users delete a pod that does not start, and expect its replacement to run on another node.
 TEST_F(AvoidanceTest, APodThatIsDeletedAfterAMinuteWithoutBecomingReadyComesBackElsewhere) {
   nodes({"a", "b"});
   const std::string bad = place(pod("db-0", "db"));
@@ -188,7 +190,7 @@ TEST_F(AvoidanceTest, APodThatIsDeletedAfterAMinuteWithoutBecomingReadyComesBack
   EXPECT_NE(place(pod("db-0", "db").uid("next")), bad);
 }
 
-TEST_F(AvoidanceTest, PodsThatAreToldToEndOrFailLateSayNothing) {
+TEST_F(AvoidanceTest, FailuresOfTerminatingOrLongRunningPodsAreIgnored) {
   nodes({"a", "b"});
   const std::string node = place(pod("web-0", "web"));
   change("web-0", [&](kubeapi::Pod& pod) { pod.meta.deletion_time = h.clock.wallNow(); });
@@ -214,7 +216,7 @@ TEST_F(AvoidanceTest, AWorkloadThatFailsEverywhereChangesNothingForOthers) {
   EXPECT_THAT(h.events.node_events, IsEmpty());
 }
 
-TEST_F(AvoidanceTest, AdministratorsHearOfANodeWhosePodsRunElsewhere) {
+TEST_F(AvoidanceTest, AnEventReportsANodeWherePodsFailThatRunElsewhere) {
   nodes({"a", "b"});
   std::string bad;
   for (int i = 0; i < 3; ++i) bad = place(pod("web-" + std::to_string(i), "web"));
@@ -240,7 +242,7 @@ TEST_F(AvoidanceTest, AdministratorsHearOfANodeWhosePodsRunElsewhere) {
   EXPECT_EQ(badNodes("controllers"), 0);
 }
 
-TEST_F(AvoidanceTest, APreemptionChoosesAnotherNodeToo) {
+TEST_F(AvoidanceTest, PreemptionAlsoAvoidsTheNode) {
   HarnessOptions options;
   options.preemption = true;
   SchedulerHarness with(options);
@@ -255,7 +257,7 @@ TEST_F(AvoidanceTest, APreemptionChoosesAnotherNodeToo) {
     ASSERT_FALSE(with.evictor.nominations.empty());
     const std::string node = *with.evictor.nominations.back().nominated_node;
     nominated.insert(node);
-    // The pod gets there all the same and fails, and its victim's node is full again.
+    // The pod then fails on that node. No victim was evicted, so the next pod must preempt too.
     with.update(pod(name, "web").cpu("1").priority(10).node(node));
     with.update(pod(name, "web").cpu("1").priority(10).node(node).phase("Failed"));
   }
@@ -283,7 +285,7 @@ TEST_F(AvoidanceTest, APreemptionViolatesNoBudgetToAvoidANode) {
   EXPECT_EQ(*with.evictor.nominations.back().nominated_node, "b");
 }
 
-TEST(WorkloadOf, PodsWithoutAControllerAreAlikeByTheirGeneratedName) {
+TEST(WorkloadOf, PodsWithoutAControllerAreGroupedByTheirGeneratedName) {
   const auto of = [](const char* name) { return scheduling::workloadOf(*makePod(name).build()); };
   EXPECT_EQ(of("etl-x7k2p"), of("etl-bbbbb"));
   EXPECT_NE(of("etl-x7k2p"), of("elt-x7k2p"));

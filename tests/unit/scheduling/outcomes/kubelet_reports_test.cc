@@ -1,6 +1,6 @@
-// A whole scheduler with pods whose status changes as a kubelet reports it: pods that never start,
-// owners with one pod, and workloads with failures of their own. Node a is the best one: the others
-// have a PreferNoSchedule taint.
+// Tests node avoidance with the pod statuses that a kubelet reports. It covers pods that never
+// start, owners with a single pod, and workloads that fail regardless of the node. Node a scores
+// best, because the other nodes have a PreferNoSchedule taint.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -37,7 +37,7 @@ class KubeletReportsTest : public ::testing::Test {
     pod.cpu("100m").memory("64Mi").owner("Job", job).created(h.clock.wallNow());
     return pod;
   }
-  // The pod is bound, and its kubelet has admitted it.
+  // Schedules a new pod of the Job, and reports that the kubelet has admitted it.
   Placed place(const std::string& job) {
     const kubeapi::PodPtr pod = nextPod(job);
     const std::string name = pod->meta.name.str();
@@ -47,7 +47,7 @@ class KubeletReportsTest : public ::testing::Test {
     report(name, "Pending", "ContainersNotReady");
     return {name, h.boundTo(name)};
   }
-  // Where the next pod would go.
+  // Returns the node that the Job's next pod would get.
   std::string next(const std::string& job) {
     return h.scheduler->inspect(nextPod(job), {.avoid_nodes = true}).chosen.str();
   }
@@ -60,14 +60,15 @@ class KubeletReportsTest : public ::testing::Test {
                                       base::WallTime since) {
     return {type, false_because.empty() ? "True" : "False", false_because, "", since};
   }
-  // Without a reason the pod is ready.
+  // Reports the pod's phase. The pod is ready unless `unready` gives a reason.
   void report(const std::string& name, const char* phase, const std::string& unready = "") {
     change(name, [&](kubeapi::Pod& pod) {
       pod.status.phase = phase;
       pod.status.conditions = {condition("Ready", unready, h.clock.wallNow())};
     });
   }
-  // The watch leaves out phase Succeeded, and so reports a deletion with the state before.
+  // The watch filters out the phase Succeeded, so a completion arrives as a deletion with the pod's
+  // previous state.
   void complete(const Placed& pod) {
     report(pod.name, "Running");
     report(pod.name, "Running", "PodCompleted");
@@ -102,7 +103,7 @@ class KubeletReportsTest : public ::testing::Test {
 
 // ---- pods that do not start ----
 
-TEST_F(KubeletReportsTest, APodThatHasNotStartedForAMinuteCountsUntilItStarts) {
+TEST_F(KubeletReportsTest, ANodeIsAvoidedWhileAPodHasBeenStuckStartingForAMinute) {
   const Placed stuck = place("web");
   h.clock.advance(59s);
   EXPECT_EQ(next("web"), "a");
@@ -116,14 +117,14 @@ TEST_F(KubeletReportsTest, APodThatHasNotStartedForAMinuteCountsUntilItStarts) {
   EXPECT_EQ(next("web"), "a") << "its image was slow";
 }
 
-TEST_F(KubeletReportsTest, ASchedulerThatStartsSeesHowLongPodsHaveWaited) {
+TEST_F(KubeletReportsTest, ANewSchedulerReadsFromTheStatusHowLongAPodHasBeenStuck) {
   kubeapi::Pod pod = *nextPod("web").node("a").phase("Pending").build();
   pod.status.conditions = {condition("Ready", "ContainersNotReady", h.clock.wallNow() - 2min)};
   h.add(std::make_shared<const kubeapi::Pod>(pod));
   EXPECT_NE(next("web"), "a");
 }
 
-TEST_F(KubeletReportsTest, ANodeWhoseClockIsBehindGetsItsMinuteToo) {
+TEST_F(KubeletReportsTest, APodIsNotStuckEarlyBecauseItsNodesClockIsBehind) {
   kubeapi::Pod pod = *nextPod("web").node("a").phase("Pending").build();
   pod.status.conditions = {condition("Ready", "ContainersNotReady", h.clock.wallNow() - 2min),
                            condition("PodScheduled", "", h.clock.wallNow())};
@@ -131,7 +132,7 @@ TEST_F(KubeletReportsTest, ANodeWhoseClockIsBehindGetsItsMinuteToo) {
   EXPECT_EQ(next("web"), "a");
 }
 
-TEST_F(KubeletReportsTest, APodThatNeverStartedCountsAfterItsEviction) {
+TEST_F(KubeletReportsTest, ANodeStaysAvoidedAfterItsStuckPodIsEvicted) {
   const Placed stuck = place("web");
   h.clock.advance(1min);
   evict(stuck);
@@ -140,14 +141,14 @@ TEST_F(KubeletReportsTest, APodThatNeverStartedCountsAfterItsEviction) {
   EXPECT_EQ(next("web"), "a");
 }
 
-TEST_F(KubeletReportsTest, APodThatNeverStartedCountsAfterItsDeletionByForce) {
+TEST_F(KubeletReportsTest, ANodeStaysAvoidedAfterItsStuckPodIsForceDeleted) {
   const Placed stuck = place("web");
   h.clock.advance(1min);
   h.remove(h.seen(stuck.name));
   EXPECT_NE(next("web"), "a");
 }
 
-TEST_F(KubeletReportsTest, TheEvictionOfAPodThatHasStartedSaysNothing) {
+TEST_F(KubeletReportsTest, TheEvictionOfAPodThatHasStartedIsIgnored) {
   const Placed pod = place("web");
   report(pod.name, "Running", "ContainersNotReady");
   h.clock.advance(2min);
@@ -163,7 +164,7 @@ TEST_F(KubeletReportsTest, APodWhoseInitContainerRunsHasStarted) {
   EXPECT_EQ(next("web"), "a");
 }
 
-TEST_F(KubeletReportsTest, SiblingsThatStartedEarlierDoNotExcuseANode) {
+TEST_F(KubeletReportsTest, AStuckPodCountsEvenIfEarlierReplicasStartedOnTheNode) {
   report(place("web").name, "Running");
   complete(place("web"));
   h.clock.advance(2min);
@@ -172,7 +173,7 @@ TEST_F(KubeletReportsTest, SiblingsThatStartedEarlierDoNotExcuseANode) {
   EXPECT_NE(next("web"), "a");
 }
 
-TEST_F(KubeletReportsTest, PodsThatStartNowhereStayOnFewNodesAndBlameNone) {
+TEST_F(KubeletReportsTest, PodsThatStartNowhereTryFewNodesAndCauseNoNodeEvent) {
   std::set<std::string> nodes;
   for (int minute = 0; minute < 10; ++minute) {
     for (int i = 0; i < 4; ++i) nodes.insert(place("no-image").node);
@@ -183,7 +184,7 @@ TEST_F(KubeletReportsTest, PodsThatStartNowhereStayOnFewNodesAndBlameNone) {
   EXPECT_THAT(nodeEvents(), IsEmpty());
 }
 
-TEST_F(KubeletReportsTest, AdministratorsHearOfANodeOnWhichPodsDoNotStart) {
+TEST_F(KubeletReportsTest, AnEventReportsANodeWherePodsDoNotStart) {
   for (int i = 0; i < 3; ++i) place("web");
   h.clock.advance(1min);
   report(place("web").name, "Running");
@@ -196,7 +197,7 @@ TEST_F(KubeletReportsTest, AdministratorsHearOfANodeOnWhichPodsDoNotStart) {
   EXPECT_EQ(alerting("controllers"), 1);
 }
 
-TEST_F(KubeletReportsTest, ANamespaceHeedsStuckPodsOfThreeOwnersForTenMinutes) {
+TEST_F(KubeletReportsTest, ANamespaceAvoidsANodeForTenMinutesIfThreeOwnersAreStuck) {
   for (const char* job : {"x", "y", "z"}) place(job);
   h.clock.advance(1min);
   const Placed other = place("other");
@@ -209,13 +210,13 @@ TEST_F(KubeletReportsTest, ANamespaceHeedsStuckPodsOfThreeOwnersForTenMinutes) {
 
 // ---- owners with one pod ----
 
-TEST_F(KubeletReportsTest, TheRunsOfACronJobLearnFromEachOther) {
+TEST_F(KubeletReportsTest, AFailedRunOfACronJobSendsTheNextRunElsewhere) {
   fail(place("report-29000000"));
   EXPECT_NE(next("report-29000001"), "a");
   EXPECT_EQ(next("backup-29000001"), "a");
 }
 
-TEST_F(KubeletReportsTest, AfterThreeOwnersInARowTheNamespaceTriesAnotherNode) {
+TEST_F(KubeletReportsTest, ANamespaceAvoidsANodeAfterThreeOwnersFailInARow) {
   int failures = 0;
   for (int i = 0; i < 16; ++i) {
     const Placed pod = place("ci-" + std::to_string(i));
@@ -230,7 +231,7 @@ TEST_F(KubeletReportsTest, AfterThreeOwnersInARowTheNamespaceTriesAnotherNode) {
   EXPECT_EQ(alerting("namespaces"), 0);
 }
 
-TEST_F(KubeletReportsTest, ANamespaceWhosePodsAlsoSucceedOnTheNodeStays) {
+TEST_F(KubeletReportsTest, ANamespaceKeepsUsingANodeWhereSomeOfItsPodsSucceed) {
   for (int i = 0; i < 40; ++i) {
     const Placed pod = place("ci-" + std::to_string(i));
     ASSERT_EQ(pod.node, "a") << i;
@@ -238,7 +239,7 @@ TEST_F(KubeletReportsTest, ANamespaceWhosePodsAlsoSucceedOnTheNodeStays) {
   }
 }
 
-TEST_F(KubeletReportsTest, APodThatStaysReadyEndsTheRowOfItsNamespace) {
+TEST_F(KubeletReportsTest, APodThatStaysReadyResetsItsNamespacesConsecutiveFailures) {
   for (const char* job : {"x", "y"}) fail(place(job));
   report(place("notebook").name, "Running");
   h.clock.advance(1min);
@@ -246,7 +247,7 @@ TEST_F(KubeletReportsTest, APodThatStaysReadyEndsTheRowOfItsNamespace) {
   EXPECT_EQ(next("other"), "a");
 }
 
-TEST_F(KubeletReportsTest, OwnersThatFailEverywhereStayOnThreeNodesAndBlameNone) {
+TEST_F(KubeletReportsTest, OwnersThatFailEverywhereTryThreeNodesAndCauseNoNodeEvent) {
   std::set<std::string> nodes;
   for (int i = 0; i < 40; ++i) {
     const Placed pod = place("ci-" + std::to_string(i));
@@ -260,7 +261,7 @@ TEST_F(KubeletReportsTest, OwnersThatFailEverywhereStayOnThreeNodesAndBlameNone)
 
 // ---- failures of the workload itself ----
 
-TEST_F(KubeletReportsTest, ACompletionClearsTheNode) {
+TEST_F(KubeletReportsTest, ACompletedPodEndsTheAvoidanceOfItsNode) {
   const Placed good = place("batch");
   fail(place("batch"));
   EXPECT_NE(next("batch"), "a");
@@ -268,7 +269,7 @@ TEST_F(KubeletReportsTest, ACompletionClearsTheNode) {
   EXPECT_EQ(next("batch"), "a");
 }
 
-TEST_F(KubeletReportsTest, ATaskThatEndsBeforeItIsReportedAsRunningCompletesToo) {
+TEST_F(KubeletReportsTest, APodThatCompletesBeforeItIsSeenRunningCountsAsCompleted) {
   const Placed quick = place("batch");
   fail(place("batch"));
   report(quick.name, "Pending", "PodCompleted");
@@ -276,7 +277,7 @@ TEST_F(KubeletReportsTest, ATaskThatEndsBeforeItIsReportedAsRunningCompletesToo)
   EXPECT_EQ(next("batch"), "a");
 }
 
-TEST_F(KubeletReportsTest, BesideCompletionsItTakesThreeFailuresInARow) {
+TEST_F(KubeletReportsTest, ANodeWithCompletionsIsAvoidedOnlyAfterThreeFailuresInARow) {
   for (int i = 0; i < 36; ++i) {
     const Placed task = place("batch");
     ASSERT_EQ(task.node, "a") << i;

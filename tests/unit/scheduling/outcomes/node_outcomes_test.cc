@@ -1,4 +1,4 @@
-// Who avoids a node after which failures: the rules at the head of node_outcomes.h.
+// Tests which pods avoid a node after which failures. node_outcomes.h describes the rules.
 #include "scheduling/outcomes/node_outcomes.h"
 
 #include <gmock/gmock.h>
@@ -28,7 +28,7 @@ class NodeOutcomesTest : public ::testing::Test {
   void fail(const Workload& of, const std::string& node, Failure failure = Failure::kPod) {
     outcomes_.failed(of, "Job " + of.controller.str(), Symbol(node), failure, now_);
   }
-  // Its pod fails on one node and then runs on another.
+  // Records that a pod of the workload failed on `node`, and that another is ready on `runs_on`.
   void accuse(const Workload& of, const std::string& node, const std::string& runs_on) {
     fail(of, node);
     outcomes_.seen(of, Symbol(runs_on), true, now_);
@@ -43,7 +43,7 @@ class NodeOutcomesTest : public ::testing::Test {
   NodeOutcomes outcomes_;
 };
 
-TEST_F(NodeOutcomesTest, AControllersPodsAvoidWhereOneOfThemFailedForTenMinutes) {
+TEST_F(NodeOutcomesTest, AControllerAvoidsANodeForTenMinutesAfterAFailure) {
   const Workload web = workload("shop", "web");
   fail(web, "bad");
   EXPECT_THAT(avoidedBy(web), ElementsAre("bad"));
@@ -55,20 +55,20 @@ TEST_F(NodeOutcomesTest, AControllersPodsAvoidWhereOneOfThemFailedForTenMinutes)
   EXPECT_TRUE(outcomes_.empty());
 }
 
-TEST_F(NodeOutcomesTest, TheLeastBadNodeComesFirst) {
+TEST_F(NodeOutcomesTest, AvoidedNodesAreOrderedFromLeastToMostBad) {
   const Workload web = workload("shop", "web");
   fail(web, "a");
   fail(web, "b", Failure::kBinding);
   fail(web, "a", Failure::kUnready);
   EXPECT_THAT(outcomes_.avoidedBy(web, now_), ElementsAre(Symbol("b"), Symbol("a")));
-  // It was bad for long and has recovered, while another one has begun to fail.
+  // Node a failed many pods but has recovered, while node b has begun to fail.
   for (int i = 0; i < 20; ++i) fail(web, "a");
   now_ += 1min;
   for (int i = 0; i < 3; ++i) fail(web, "b");
   EXPECT_THAT(outcomes_.avoidedBy(web, now_), ElementsAre(Symbol("a"), Symbol("b")));
 }
 
-TEST_F(NodeOutcomesTest, ANamespaceBelievesThreeOfItsOwnControllers) {
+TEST_F(NodeOutcomesTest, ANamespaceAvoidsANodeAfterThreeOfItsControllersFailThere) {
   for (const char* name : {"a", "b", "c"}) {
     EXPECT_THAT(avoidedBy(workload("shop", "new")), IsEmpty());
     accuse(workload("shop", name), "bad", "good");
@@ -78,7 +78,7 @@ TEST_F(NodeOutcomesTest, ANamespaceBelievesThreeOfItsOwnControllers) {
   EXPECT_THAT(avoidedBy(workload("bank", "new")), IsEmpty());
 }
 
-TEST_F(NodeOutcomesTest, OthersBelieveControllersOfThreeNamespaces) {
+TEST_F(NodeOutcomesTest, AllPodsAvoidANodeAfterControllersOfThreeNamespacesFailThere) {
   for (const char* ns : {"shop", "bank", "post"}) {
     EXPECT_THAT(avoidedBy(workload("mill", "new")), IsEmpty());
     accuse(workload(ns, "a"), "bad", "good");
@@ -92,8 +92,8 @@ TEST_F(NodeOutcomesTest, OthersBelieveControllersOfThreeNamespaces) {
   EXPECT_EQ(bad[0].controllers, 3U);
 }
 
-// Whoever makes pods fail on purpose, in a namespace of theirs.
-TEST_F(NodeOutcomesTest, ATenantKeepsNobodyElseAwayFromAGoodNode) {
+// A tenant could make pods in its own namespace fail on purpose.
+TEST_F(NodeOutcomesTest, OneTenantCannotMakeOtherNamespacesAvoidANode) {
   for (int i = 0; i < 2000; ++i) {
     accuse(workload("evil", std::to_string(i)), "good", "other");
     now_ += 100ms;
@@ -103,7 +103,7 @@ TEST_F(NodeOutcomesTest, ATenantKeepsNobodyElseAwayFromAGoodNode) {
   EXPECT_THAT(avoidedBy(workload("shop", "web")), IsEmpty());
 }
 
-TEST_F(NodeOutcomesTest, AWorkloadThatFailsOnSeveralNodesAccusesNone) {
+TEST_F(NodeOutcomesTest, AWorkloadThatFailsOnSeveralNodesAffectsNoOtherWorkload) {
   for (const char* ns : {"shop", "bank", "post", "mill"}) {
     fail(workload(ns, "broken"), "a");
     accuse(workload(ns, "broken"), "b", "c");
@@ -114,8 +114,9 @@ TEST_F(NodeOutcomesTest, AWorkloadThatFailsOnSeveralNodesAccusesNone) {
   EXPECT_THAT(avoidedBy(workload("shop", "broken")), ElementsAre("a", "b"));
 }
 
-// Everything crashes after some seconds, on every node: none of that is proof.
-TEST_F(NodeOutcomesTest, APodThatWasReadyForAMomentProvesNothing) {
+// A workload may crash after a few seconds on every node. Brief readiness elsewhere therefore does
+// not show that the first node is at fault.
+TEST_F(NodeOutcomesTest, BriefReadinessElsewhereDoesNotMarkANodeAsBad) {
   for (const char* ns : {"shop", "bank", "post"}) accuse(workload(ns, "a"), "first", "next");
   now_ += 59s;
   EXPECT_THAT(avoidedBy(workload("mill", "new")), IsEmpty());
@@ -126,7 +127,7 @@ TEST_F(NodeOutcomesTest, APodThatWasReadyForAMomentProvesNothing) {
   EXPECT_THAT(avoidedBy(workload("mill", "new")), IsEmpty());
 }
 
-TEST_F(NodeOutcomesTest, APodThatWasReadyAndCompletedIsProof) {
+TEST_F(NodeOutcomesTest, ACompletionElsewhereMarksANodeAsBad) {
   for (const char* ns : {"shop", "bank", "post"}) {
     accuse(workload(ns, "a"), "bad", "good");
     outcomes_.completed(workload(ns, "a"), Symbol("good"), now_);
@@ -134,7 +135,7 @@ TEST_F(NodeOutcomesTest, APodThatWasReadyAndCompletedIsProof) {
   EXPECT_THAT(avoidedBy(workload("mill", "new")), ElementsAre("bad"));
 }
 
-TEST_F(NodeOutcomesTest, RefusedBindingsAndPodsThatWereGivenUpAccuseNobody) {
+TEST_F(NodeOutcomesTest, RefusedBindingsAndDeletedUnreadyPodsAffectNoOtherWorkload) {
   for (const char* ns : {"shop", "bank", "post"}) {
     for (const Failure failure : {Failure::kBinding, Failure::kUnready})
       fail(workload(ns, "a"), "node", failure);
@@ -144,7 +145,7 @@ TEST_F(NodeOutcomesTest, RefusedBindingsAndPodsThatWereGivenUpAccuseNobody) {
   EXPECT_THAT(avoidedBy(workload("mill", "new")), IsEmpty());
 }
 
-TEST_F(NodeOutcomesTest, AdministratorsHearOfRefusedBindings) {
+TEST_F(NodeOutcomesTest, ANodeWithRefusedBindingsIsReportedAsBad) {
   for (const char* ns : {"shop", "bank", "post"}) {
     fail(workload(ns, "a"), "node", Failure::kBinding);
     outcomes_.seen(workload(ns, "a"), Symbol("good"), true, now_);
@@ -168,7 +169,7 @@ TEST_F(NodeOutcomesTest, ARestoredTableAvoidsTheSameNodes) {
   EXPECT_THAT(restored.avoidedBy(workload("shop", "web"), later + 8min), IsEmpty());
 }
 
-TEST_F(NodeOutcomesTest, APodThatWaitsIsForgottenWithItsNode) {
+TEST_F(NodeOutcomesTest, AStuckPodIsForgottenWithItsNode) {
   const Workload web = workload("shop", "web");
   outcomes_.waits(Symbol("uid"), {web, "Job web", Symbol("bad"), now_ - 1min});
   EXPECT_THAT(avoidedBy(web), ElementsAre("bad"));
@@ -176,7 +177,7 @@ TEST_F(NodeOutcomesTest, APodThatWaitsIsForgottenWithItsNode) {
   EXPECT_TRUE(outcomes_.empty());
 }
 
-TEST_F(NodeOutcomesTest, PodsThatWaitPushNothingOutOfAFullTable) {
+TEST_F(NodeOutcomesTest, StuckPodsEvictNoEntriesFromAFullTable) {
   const Workload web = workload("shop", "web");
   fail(web, "bad");
   for (int i = 0; i < 2000; ++i) {
@@ -188,7 +189,7 @@ TEST_F(NodeOutcomesTest, PodsThatWaitPushNothingOutOfAFullTable) {
   EXPECT_EQ(outcomes_.workloads(), OutcomeLimits().max_workloads);
 }
 
-TEST_F(NodeOutcomesTest, ANodeOfTheSameNameBeginsAnew) {
+TEST_F(NodeOutcomesTest, ARecreatedNodeIsNotAvoided) {
   const Workload web = workload("shop", "web");
   fail(web, "bad");
   outcomes_.forgetNode(Symbol("bad"));
@@ -196,7 +197,7 @@ TEST_F(NodeOutcomesTest, ANodeOfTheSameNameBeginsAnew) {
   EXPECT_TRUE(outcomes_.empty());
 }
 
-TEST_F(NodeOutcomesTest, WhoeverFloodsTheTableLosesTheirOwnControllers) {
+TEST_F(NodeOutcomesTest, ANamespaceThatFloodsTheTableEvictsOnlyItsOwnEntries) {
   const Workload web = workload("shop", "web");
   fail(web, "bad");
   for (int i = 0; i < 5000; ++i) fail(workload("flood", std::to_string(i)), "node");
@@ -204,9 +205,9 @@ TEST_F(NodeOutcomesTest, WhoeverFloodsTheTableLosesTheirOwnControllers) {
   EXPECT_THAT(avoidedBy(web), ElementsAre("bad"));
 }
 
-// Whatever happens in two namespaces, a third one never avoids a node; memory stays within limits;
-// and after the time of memory nothing is left.
-RC_GTEST_PROP(NodeOutcomesProperty, TwoNamespacesDecideNothingForAThird, (std::uint64_t seed)) {
+// No events in two namespaces may make a third namespace avoid a node. The table must stay within
+// its limits, and must be empty once all entries have expired.
+RC_GTEST_PROP(NodeOutcomesProperty, TwoNamespacesCannotMakeAThirdAvoidANode, (std::uint64_t seed)) {
   const OutcomeLimits limits{.max_workloads = 8, .max_nodes = 4};
   NodeOutcomes outcomes(limits);
   base::Rng rng(seed);
@@ -228,7 +229,7 @@ RC_GTEST_PROP(NodeOutcomesProperty, TwoNamespacesDecideNothingForAThird, (std::u
     now += std::chrono::seconds(rng.below(60));
     RC_ASSERT(outcomes.workloads() <= limits.max_workloads);
     RC_ASSERT(outcomes.avoidedBy({Symbol("c"), Symbol("c")}, now).empty());
-    // Four of its own, and the nodes that its namespace avoids.
+    // A workload avoids up to four nodes of its own, plus those that its namespace avoids.
     RC_ASSERT(outcomes.avoidedBy(workload, now).size() <= 6);
   }
   now += limits.memory;

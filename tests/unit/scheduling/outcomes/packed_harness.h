@@ -1,4 +1,5 @@
-// Replicas share a node here, so that only the memory of bad nodes sends one elsewhere.
+// Disables the spreading of replicas, so that a replica goes to another node only because the
+// scheduler avoids a node where pods have failed.
 #pragma once
 
 #include "scheduling/plugins/packing/packing_args.h"
