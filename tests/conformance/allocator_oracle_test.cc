@@ -1,5 +1,6 @@
-// lib/dra beside kube-scheduler's allocator. The oracle (tests/controlplane/oracle/devices) also
-// generates the objects, so the decoders and the encoder meet the JSON of the real types.
+// Compares lib/dra with the device allocator of kube-scheduler, which runs in a Go program (the
+// oracle, tests/controlplane/oracle/devices). The oracle also generates the objects, so the
+// decoders and the encoder are tested with JSON from the real Kubernetes types.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -18,7 +19,8 @@
 namespace stowage::conformance {
 namespace {
 
-// Texts that must occur in some answer, from this minor version on.
+// Each text must occur in at least one answer, starting with the given minor version. This shows
+// that the generated cases reach every outcome.
 const std::map<std::string, int> kOutcomes = {{"results", 35},
                                               {"no devices", 35},
                                               {"invalid pools", 35},
@@ -51,7 +53,7 @@ const std::map<std::string, int> kOutcomes = {{"results", 35},
 
 struct Tally {
   std::uint64_t cases = 0;
-  std::uint64_t abandoned = 0;  // by the oracle, as too long
+  std::uint64_t abandoned = 0;  // The oracle gave up on these cases because they took too long.
   std::int64_t most_steps = 0;
   std::map<std::string, std::uint64_t> outcomes;
 };

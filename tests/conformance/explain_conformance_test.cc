@@ -1,6 +1,7 @@
-// `kubectl stowage explain` beside kube-scheduler's own framework, on generated clusters that have
-// gone through a snapshot file. Each node's verdict is kube-scheduler's. With each proposed change
-// carried out, kube-scheduler finds a node for the pod, and our scheduler binds it.
+// Compares `kubectl stowage explain` with kube-scheduler's own framework, on generated clusters
+// that were written to a snapshot file and read back. The verdict for each node must equal
+// kube-scheduler's. After any proposed change is applied, both schedulers must find a node for the
+// pod.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -29,7 +30,8 @@ using snapshot::Snapshot;
 constexpr int kPendingPods = 2000;
 constexpr std::uint64_t kExplainSeed = 25;
 
-// The lists of a question, by the kind of their objects. Pods have three.
+// Maps each kind to the name of its list in a question for the oracle. Pods are missing here,
+// because they are spread over three lists.
 const std::map<std::string, std::string> kLists = {
     {"Namespace", "namespaces"},
     {"Node", "nodes"},
@@ -53,7 +55,7 @@ void readInto(const std::string& text, Snapshot& snapshot) {
   ASSERT_THAT(reader.report().problems, ::testing::IsEmpty());
 }
 
-// The cluster of the question with one of its pods.
+// Returns a snapshot of the question's cluster, with `pod` as the pod to explain.
 Snapshot snapshotWith(const json& question, const json& pod,
                       const kubeapi::SchedulerFeatures& features) {
   json items = json::array();
@@ -66,7 +68,7 @@ Snapshot snapshotWith(const json& question, const json& pod,
     if constexpr (std::is_same_v<T, kubeapi::Pod>) {
       for (const json& each : question.value("placed", json())) add(each);
       for (json each : question.value("nominated", json())) {
-        each["spec"]["schedulerName"] = "another";  // so that it goes on waiting
+        each["spec"]["schedulerName"] = "another";  // Keeps the nominated pod pending.
         add(std::move(each));
       }
       add(pod);
@@ -99,7 +101,7 @@ Snapshot carriedOut(Snapshot snapshot, const explain::Proposal& proposal) {
   return snapshot;
 }
 
-// The question about that pod in the cluster of the snapshot.
+// Builds a question that asks the oracle to schedule `pod` in the snapshot's cluster.
 json questionAbout(json question, const Snapshot& snapshot, const kubeapi::Pod& pod) {
   for (const auto& [kind, list] : kLists) question[list] = json::array();
   question["placed"] = question["nominated"] = question["pods"] = json::array();
@@ -145,7 +147,8 @@ class ExplainConformance : public ::testing::Test {
            maskOfPod(question, pod, features_).scope == Mask::Scope::kPod;
   }
 
-  // `ours`: the scheduler's own answer, whose verdicts those of the explanation replace.
+  // `ours` is the answer of Stowage's scheduler. Its node verdicts are replaced with those of the
+  // explanation before it is compared with `upstream`.
   void judgePod(const json& question, const json& object, const json& upstream, json ours) {
     const Snapshot snapshot = snapshotWith(question, object, features_);
     const auto pod = snapshot.objects.all<kubeapi::Pod>().back();
@@ -190,10 +193,10 @@ class ExplainConformance : public ::testing::Test {
   std::size_t verdicts_ = 0;
 };
 
-TEST_F(ExplainConformance, VerdictsAreKubeSchedulersAndProposalsPlaceThePod) {
+TEST_F(ExplainConformance, VerdictsMatchKubeSchedulerAndProposalsMakeThePodSchedulable) {
   constexpr std::size_t kReported = 20;
   GeneratorOptions options = builtFeatures(features_);
-  options.node_name = false;  // such a pod has its node
+  options.node_name = false;  // A pod with nodeName is not pending.
   for (std::uint64_t index = 0; pending_ < kPendingPods && faults_.size() < kReported; ++index) {
     const json question = makeCase(kExplainSeed, index, options);
     if (maskOfCase(question).scope != Mask::Scope::kNothing) continue;
@@ -208,8 +211,8 @@ TEST_F(ExplainConformance, VerdictsAreKubeSchedulersAndProposalsPlaceThePod) {
   std::cout << pending_ << " pending pods, " << verdicts_ << " verdicts, " << proposals_
             << " proposals; " << without_proposal_ << " pods without one\n";
   for (const std::string& each : faults_) ADD_FAILURE() << each;
-  // explain has no proposal for some generated pods. They fail on an affinity that the profile
-  // adds, features that no node declares, nodes that allow no pod.
+  // explain has no proposal for some generated pods: those that fail on the profile's added
+  // affinity, on features that no node declares, or on nodes that allow no pods.
   EXPECT_LE(without_proposal_, pending_ / 4);
 }
 

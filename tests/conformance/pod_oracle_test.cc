@@ -1,5 +1,5 @@
-// Requests, allocatable, node affinity, tolerations and host ports of generated pods and nodes,
-// read from the same JSON by ours and by kube-scheduler's own code (oracle/pods).
+// Stowage and kube-scheduler's own code (oracle/pods) read the same generated pods and nodes. They
+// must agree on requests, allocatable resources, node affinity, tolerations and host ports.
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
@@ -19,7 +19,8 @@ namespace {
 
 using nlohmann::json;
 
-// Random pods and nodes over few names, so that they often have something to do with each other.
+// Generates random pods and nodes. It uses few names, so that selectors and tolerations often
+// match.
 class World {
  public:
   explicit World(std::uint64_t seed) : rng_(seed) {}
@@ -38,8 +39,8 @@ class World {
       spec["initContainers"].push_back(std::move(one));
     }
     if (rng_.below(4) == 0) {
-      // Not 1.5Gi: upstream holds that as a big decimal, and its sum with the overhead is written
-      // back into the pod, so that the next count of the same pod adds the overhead once more.
+      // Avoid 1.5Gi. Upstream stores it as a big decimal and writes its sum with the overhead back
+      // into the pod, so the next calculation for the same pod adds the overhead again.
       json level = requests();
       for (auto& amount : level) {
         if (amount == "1.5Gi") amount = "2Gi";
@@ -98,8 +99,8 @@ class World {
     return list;
   }
 
-  // The API server leaves out an empty list, and kube-scheduler 1.37 reads one as "nothing
-  // granted".
+  // Sets the field only if the random list is not empty. The API server omits empty lists, and
+  // kube-scheduler 1.37 would read one as "nothing granted".
   void report(json& status, const char* field) {
     if (status.is_null()) status = json::object();
     if (json list = requests(); !list.empty()) status[field] = std::move(list);
@@ -178,7 +179,8 @@ bool meets(const kubeapi::Pod& pod, const kubeapi::Node& node) {
   return !required || kubeapi::matches(*required, node.meta.labels, node.meta.name);
 }
 
-// Upstream's list may repeat a port and leaves the defaults empty.
+// Returns the pod's host ports in sorted order. upstreamPorts() converts upstream's list to the
+// same form, because that list may repeat a port and leaves default values empty.
 json portsOf(const kubeapi::Pod& pod) {
   json all = json::array();
   for (const auto& port : kubeapi::hostPorts(pod)) {
@@ -220,7 +222,7 @@ json ours(const kubeapi::Pod& pod, const kubeapi::Node& node) {
           {"ports", portsOf(pod)}};
 }
 
-TEST(PodOracle, CountsAndMatchesAsKubeScheduler) {
+TEST(PodOracle, RequestsAffinityTolerationsAndPortsMatchKubeScheduler) {
   constexpr int kCases = 4000;
   World world(20261121);
   std::vector<std::pair<std::string, std::string>> cases;
@@ -245,7 +247,7 @@ TEST(PodOracle, CountsAndMatchesAsKubeScheduler) {
     ASSERT_EQ(mine, upstream) << "pod " << pod_json << "\nnode " << node_json;
     fitting += mine["affinity"].get<bool>() ? 1 : 0;
   }
-  // The generator must reach both verdicts often.
+  // The node affinity must often match and often fail, or the comparison would prove little.
   EXPECT_GT(fitting, kCases / 10);
   EXPECT_LT(fitting, kCases * 9 / 10);
 }

@@ -1,9 +1,9 @@
-// Quantities against apimachinery: what is accepted, canonical text, rounding, sums and order, on
-// generated texts. The intended differences are masked one by one and counted:
-//  - amounts beyond int64: ours saturate, upstream's wrap around;
-//  - negative amounts that upstream holds as big decimals: Value() and MilliValue() round towards
-//    zero there and away from zero elsewhere; ours always away from zero;
-//  - decimal amounts of 10^21 and more: upstream prints them without their suffix.
+// Compares Quantity with apimachinery on generated texts: validity, canonical form, rounding, sums
+// and order. These intended differences are skipped and counted:
+// - Amounts beyond int64 saturate in Stowage, and wrap around upstream.
+// - Stowage always rounds away from zero. Upstream's Value() and MilliValue() round towards zero
+//   for negative amounts that it stores as big decimals.
+// - Upstream prints decimal amounts of 10^21 and more without their suffix.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 
@@ -66,7 +66,7 @@ rc::Gen<std::string> wellFormed(int longest) {
                       });
 }
 
-// One character too many, too few or another one.
+// Generates a well-formed text with one character inserted, removed or replaced.
 rc::Gen<std::string> damaged(int longest) {
   return rc::gen::map(
       rc::gen::tuple(wellFormed(longest), rc::gen::inRange(0, 40), rc::gen::inRange(0, 3),
@@ -91,7 +91,7 @@ void expectRounded(const std::string& text, const std::vector<std::string>& answ
                    std::size_t field, std::int64_t ours, Masked& masked) {
   const Quantity amount = *Quantity::parse(text);
   if (ours == kMax || ours == kMin) {
-    // In thousandths the limit is a thousandth of that: nothing smaller may saturate.
+    // milliValue() saturates at a thousandth of the int64 range. No smaller amount may saturate.
     RC_ASSERT(amount >= Quantity::fromInteger(kMax / 1000) ||
               amount <= Quantity::fromInteger(kMin / 1000));
     ++masked.saturated;
@@ -106,7 +106,7 @@ void expectRounded(const std::string& text, const std::vector<std::string>& answ
   }
 }
 
-// Upstream's text, where it differs only by the suffix that it lost.
+// Returns whether upstream's text differs from Stowage's only by the missing suffix.
 bool lostSuffix(const std::string& ours, const std::string& theirs) {
   if (ours.size() <= theirs.size() || ours.compare(0, theirs.size(), theirs) != 0) return false;
   return ours.back() == 'E' && ours.find_first_not_of('0', theirs.size()) == ours.size() - 1;
@@ -145,7 +145,7 @@ TEST(QuantityOracle, ParsesPrintsAndRoundsAsApimachinery) {
   std::cout << masked.compared << " compared, " << masked.rejected
             << " refused by both; masked: " << masked.saturated << " saturated, "
             << masked.negative_big << " negative big, " << masked.lost_suffix << " lost suffix\n";
-  // Masks must stay exceptions.
+  // The skipped differences must stay rare, or the comparison would prove little.
   EXPECT_LT(masked.saturated, masked.compared);
   EXPECT_LT(masked.negative_big, masked.compared / 4);
   EXPECT_LT(masked.lost_suffix, masked.compared / 10);
@@ -177,7 +177,7 @@ TEST(QuantityOracle, AgreesAtTheEdgesOfItsNumberTypes) {
 }
 
 TEST(QuantityOracle, AddsSubtractsAndComparesAsApimachinery) {
-  // Within 38 digits, where ours are exact.
+  // The results stay within 38 digits, where Stowage's arithmetic is exact.
   const auto operand = rc::gen::map(
       rc::gen::tuple(rc::gen::element<std::string>("", "", "-"), digits(12),
                      rc::gen::element<std::string>("", "n", "u", "m", "k", "M", "G", "T", "Ki",

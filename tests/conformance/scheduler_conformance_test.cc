@@ -1,8 +1,9 @@
-// Generated clusters and pods through kube-scheduler's own framework and through ours: every
-// verdict, plugin, code, reason, score and message must be the same. `make conformance N=...
-// SEED=... K8S=...` runs more of them, or another version, prints what was covered and the kinds of
-// differences, and stores a minimal case of each. With TOTALS=FILE, a run adds its counts to FILE
-// and also prints the sums of all runs of that version in it.
+// Runs generated clusters and pods through kube-scheduler's own framework and through Stowage.
+// Every verdict, plugin, code, reason, score and message must be the same.
+//
+// `make conformance N=... SEED=... K8S=...` runs more cases or another version. It prints the
+// coverage and the kinds of difference, and stores a minimal case of each kind. With TOTALS=FILE,
+// it appends its counts to FILE and prints the sums of all runs of that version.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -55,7 +56,7 @@ void report(const std::vector<Runner::Finding>& findings, std::uint64_t seed) {
   }
 }
 
-// Each run is a line of the file, so that runs beside each other do not disturb one another.
+// Each run appends one line to the file, so that parallel runs do not overwrite each other.
 void addToTotals(std::chrono::duration<double> elapsed) {
   const char* file = std::getenv("STOWAGE_CONFORMANCE_TOTALS");
   if (file == nullptr || *file == 0) return;
@@ -107,7 +108,8 @@ TEST(SchedulerConformance, GeneratedCases) {
   addToTotals(elapsed);
   report(findings, seed);
   if (cases < 1000 || first != 0) return;
-  // The generator must make every filter say no often enough to mean something.
+  // Every filter must reject nodes in at least 1 % of the cases, or the comparison would prove
+  // little.
   for (const std::string& plugin : filtersThatMustSayNo(options)) {
     EXPECT_GE(runner().statistics().rejectedPerMille(plugin), 10U) << plugin;
   }
@@ -117,7 +119,7 @@ TEST(SchedulerConformance, GeneratedCases) {
   }
 }
 
-TEST(ConformanceStatistics, AddUp) {
+TEST(ConformanceStatistics, CountsOfSeveralRunsAddUp) {
   Statistics one;
   one.expectRejections("NodePorts");
   one.countCase(json::parse(R"([{"nodes": {"a": {"plugin": "NodeAffinity"}}}])"));

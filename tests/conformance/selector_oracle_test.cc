@@ -1,4 +1,4 @@
-// The text form of label selectors, and what they match, against apimachinery.
+// Compares the parsing and matching of label selectors with apimachinery.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 
@@ -14,7 +14,7 @@ namespace {
 using kubeapi::Labels;
 using kubeapi::LabelSelector;
 
-// Words that selectors are made of, in any order: most texts are nearly right.
+// Joins selector tokens in random order, which gives many texts that are almost valid.
 rc::Gen<std::string> anyText() {
   const auto word = rc::gen::weightedOneOf<std::string>(
       {{4, rc::gen::element<std::string>("a", "b", "x.io/c", "in", "notin", "5", "7")},

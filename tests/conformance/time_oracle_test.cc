@@ -1,5 +1,6 @@
-// RFC 3339 times against Go's time.Parse, as metav1.Time uses it. Ours may refuse more, but only
-// the forms that Go itself never writes; what both accept is the same moment.
+// Compares the parsing of RFC 3339 times with Go's time.Parse, as metav1.Time uses it. Stowage may
+// only refuse additional forms that Go never writes. If both accept a text, they must read the same
+// instant.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 
@@ -50,8 +51,8 @@ rc::Gen<std::string> damagedTime() {
                       });
 }
 
-// Go reads these and never writes them: hours without leading zero, zone offsets of a day and more
-// or with 60 minutes.
+// Returns whether the text has a form that Go reads but never writes: an hour without its leading
+// zero, or a zone offset with 24 hours or 60 minutes.
 bool onlyGoReads(const std::string& text) {
   if (text.size() > 12 && text[12] == ':') return true;
   const std::size_t sign = text.find_last_of("+-");
@@ -60,7 +61,7 @@ bool onlyGoReads(const std::string& text) {
   return offset.substr(0, 2) == "24" || offset.substr(3) == "60";
 }
 
-// Ours stop at the ends of the clock's range.
+// Stowage clamps times outside the clock's range, so they cannot be compared.
 bool beyondTheClock(const std::string& unix_seconds) {
   const std::int64_t seconds = std::stoll(unix_seconds);
   return seconds < -9'214'560'000 || seconds >= 9'214'646'400;

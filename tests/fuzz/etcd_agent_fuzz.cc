@@ -1,5 +1,6 @@
-// What the etcd agent reads: the operator's requests, etcd's answers, other agents' status, reviews
-// of tokens, and the user's part of etcd's configuration; and what it does after them.
+// Fuzzes the inputs of the etcd agent: the operator's requests, etcd's responses, the status of
+// other agents, TokenReviews and the user's etcd configuration. It also checks how the agent acts
+// on them.
 #include <algorithm>
 #include <mutex>
 #include <nlohmann/json.hpp>
@@ -25,7 +26,7 @@ using Json = nlohmann::json;
 
 constexpr std::uint64_t kLag = 1000;
 
-// ---- decoders
+// Decoders.
 
 void examine(const ClusterStatus& cluster, std::string_view input) {
   const int voters = cluster.list.voters();
@@ -60,7 +61,7 @@ STOWAGE_FUZZ_TARGET(etcd_answers) {
   }
   auto list = decodeMembers(input);
   if (!list) return;
-  // An input may be a list and a status: then all members say the same of themselves.
+  // One input can decode as both a member list and a status. Every member then gets that status.
   ClusterStatus cluster{std::move(*list), {}};
   for (const Member& member : cluster.list.members) {
     if (!status) continue;
@@ -95,9 +96,9 @@ STOWAGE_FUZZ_TARGET(etcd_config) {
     fuzz::broken("what the agent sets is not there", input);
 }
 
-// ---- requests, and what is asked of etcd for them
+// Hook requests, and the calls to etcd that they cause.
 
-// Every member's answers come from the input: which line, its URL decides.
+// A fake etcd that answers with lines of the fuzz input. A hash of the member's URL picks the line.
 class GivenEtcd final : public EtcdApi {
  public:
   GivenEtcd(std::vector<std::string_view> lines, std::string_view input)
@@ -145,7 +146,7 @@ class GivenEtcd final : public EtcdApi {
   const std::string_view input_;
 };
 
-// Time passes when somebody waits.
+// A clock that jumps to the deadline instead of sleeping.
 class HastyClock final : public base::Clock {
  public:
   [[nodiscard]] base::SteadyTime now() const override { return now_; }
@@ -168,7 +169,7 @@ std::vector<std::string_view> linesOf(std::string_view input) {
   return lines;
 }
 
-// The first line is a request, the others are what etcd may answer.
+// The first line of the input is a hook request. The other lines are possible responses of etcd.
 STOWAGE_FUZZ_TARGET(agent_requests) {
   std::vector<std::string_view> lines = linesOf(input);
   if (lines.empty()) return;
@@ -200,7 +201,7 @@ STOWAGE_FUZZ_TARGET(agent_requests) {
     fuzz::broken("it was promoted for another one", input);
 }
 
-// ---- reviews of tokens
+// TokenReviews.
 
 class OneAnswer final : public k8sclient::ApiClient {
  public:
@@ -228,7 +229,7 @@ STOWAGE_FUZZ_TARGET(token_review) {
   serving::ApiAccessReviewer access(api, "stowage-hooks.ns");
   const auto who = access.authenticate("token", {});
   if (!who || !*who) return;
-  // A yes, by another reading of the same.
+  // The token was accepted. Parse the review independently to confirm that this was right.
   const Json review = Json::parse(input, nullptr, false);
   const Json& status = review.at("status");
   const Json& audiences = status.at("audiences");

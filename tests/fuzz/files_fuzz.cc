@@ -1,5 +1,5 @@
-// The files that users give to the programs: the scheduler's configuration, and the plugin's
-// clusters, snapshots and manifests.
+// Fuzzes the files that users give to the programs: the scheduler's configuration, and the cluster
+// files, snapshots and manifests of the kubectl plugin.
 #include <string>
 
 #include "config/scheduler_config.h"

@@ -1,6 +1,6 @@
-// Fuzz targets: a function that eats any bytes, under a name. The same targets run in two ways: as
-// libFuzzer programs (preset fuzz, one program per target) and as a plain test that replays the
-// corpora and damaged copies of them (stowage_fuzz_replay_test, in every build).
+// A fuzz target is a named function that must handle arbitrary bytes. The fuzz preset builds one
+// libFuzzer program for each target. Every build also has stowage_fuzz_replay_test, which runs the
+// targets on their corpora and on mutated copies of them.
 #pragma once
 
 #include <map>
@@ -11,14 +11,14 @@ namespace stowage::fuzz {
 
 using Function = void (*)(std::string_view input);
 
-// Every target that is linked into this program, by name.
+// Returns the targets that are linked into this program, by name.
 std::map<std::string, Function>& targets();
 
 struct Registration {
   Registration(const char* name, Function function) { targets().emplace(name, function); }
 };
 
-// Ends the process: what must hold for every input did not.
+// Reports that the input violated an invariant, and aborts.
 [[noreturn]] void broken(const char* what, std::string_view input);
 
 }  // namespace stowage::fuzz

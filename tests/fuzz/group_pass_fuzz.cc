@@ -1,6 +1,7 @@
-// Whole passes over whatever groups, pods, claims, budgets, Services and revisions there may be:
-// the objects as the API server has them, and what it and the agents say to each call, come from
-// the input. Nothing crashes; what is written is bounded, is JSON, and is fenced.
+// Fuzzes whole reconciliations of a StatefulGroup. The input provides the groups, pods, claims,
+// budgets, Services and revisions, and the responses of the API server and the agents. The
+// reconciler must not crash, must make a bounded number of writes with valid JSON, and must delete
+// and evict with a UID precondition.
 #include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -20,9 +21,9 @@ namespace {
 using namespace statefulgroup;
 using Json = nlohmann::json;
 
-// More are slower, and no different.
+// Larger groups would only slow the fuzzer down, without reaching new code.
 constexpr std::size_t kMaxMembers = 200;
-constexpr std::size_t kMaxObjects = 64;  // of a kind
+constexpr std::size_t kMaxObjects = 64;  // For each kind.
 constexpr int kMaxWrites = 8000;
 constexpr std::size_t kMaxStatus = 256 * 1024;
 
@@ -53,7 +54,8 @@ std::vector<std::shared_ptr<const T>> readAll(const Json& input, Resource resour
   return out;
 }
 
-// One letter of the input decides each answer, in turn; after the last all goes well.
+// Each letter of a string in the input selects the next response. After the last letter, all calls
+// succeed.
 class Letters {
  public:
   Letters(const Json& input, const char* name) : text_(stringAt(input, name)) {}
@@ -133,7 +135,7 @@ class Server final : public ObjectApi {
   static Answer said(const Json& object) {
     return {base::Code::kOk, {}, {}, textOf(object), false};
   }
-  // What the server makes of a write.
+  // Returns the result of the next write, as selected by the input.
   Answer verdict() {
     if (++writes_ > kMaxWrites) fuzz::broken("it writes without an end", bytes_);
     switch (letters_.next()) {
@@ -220,8 +222,9 @@ class Sight final : public GroupView {
   const Observed observed_;
 };
 
-// {"sights": {"n1": "f"}}: a node is fenced, gone or silent, else ready; {"roles": {UID: ["leader",
-// 7]}}.
+// Reads node states and pod roles from the input. In {"sights": {"n1": "f"}}, "f" means fenced, "g"
+// gone, "s" unreachable, and anything else ready. {"roles": {UID: ["leader", 7]}} gives a pod's
+// role and term.
 void readSurroundings(const Json& input, Observed& observed) {
   if (const auto nodes = input.find("sights"); nodes != input.end() && nodes->is_object()) {
     for (const auto& [name, state] : nodes->items()) {

@@ -1,4 +1,5 @@
-// What the client reads from outside: kubeconfigs, plugins' answers, addresses, headers, framing.
+// Fuzzes the external inputs of the Kubernetes client: kubeconfigs, the output of credential
+// plugins, URLs, headers and watch streams.
 #include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
@@ -61,7 +62,8 @@ STOWAGE_FUZZ_TARGET(base64_text) {
   (void)k8sclient::decodeBase64(input);
 }
 
-// The first byte says how the rest is cut; the lines must not depend on it.
+// The first byte sets the chunk size for the rest of the input. The resulting lines must not depend
+// on the chunk size.
 STOWAGE_FUZZ_TARGET(watch_lines) {
   if (input.empty()) return;
   const std::size_t step = static_cast<unsigned char>(input.front()) % 17U + 1U;

@@ -1,4 +1,4 @@
-// Decoders of the API objects, and the small grammars below them.
+// Fuzzes the decoders of API objects, and the parsers of values such as quantities and times.
 #include <nlohmann/json.hpp>
 
 #include "base/text.h"
@@ -55,7 +55,7 @@ void examine(const kubeapi::Lease& lease, std::string_view input) {
   if (!back || (*back)->holder != lease.holder) fuzz::broken("a lease changed on its way", input);
 }
 
-// What is written reads as the same again.
+// Encoding and decoding the group again must give the same spec.
 void examine(const kubeapi::StatefulGroup& group, std::string_view input) {
   kubeapi::Decoder<kubeapi::StatefulGroup> decoder;
   const auto back = decoder.object(kubeapi::encodeStatusUpdate(group, group.status));
@@ -65,7 +65,8 @@ void examine(const kubeapi::StatefulGroup& group, std::string_view input) {
   }
 }
 
-// Whatever times a pod has, available is ready, and for long enough is for shorter, too.
+// For any timestamps, a pod that is available for 60 seconds is also available for 30, and being
+// available for 0 seconds is the same as being ready.
 void examine(const kubeapi::MemberPod& pod, std::string_view input) {
   const base::WallTime now{std::chrono::hours(490'000)};
   if (kubeapi::isAvailable(pod, 60, now) && !kubeapi::isAvailable(pod, 30, now)) {
@@ -77,7 +78,7 @@ void examine(const kubeapi::MemberPod& pod, std::string_view input) {
   if (kubeapi::isReady(pod) && kubeapi::isTerminal(pod)) fuzz::broken("ended and ready", input);
 }
 
-// What is passed on is JSON still.
+// Raw JSON that the decoder keeps for later must still be valid.
 void examineRaw(const std::string& raw, std::string_view input) {
   if (!raw.empty() && !nlohmann::json::accept(raw)) fuzz::broken("raw JSON broke", input);
 }
@@ -88,14 +89,15 @@ void examine(const kubeapi::OwnedService& service, std::string_view input) {
   examineRaw(service.spec.text, input);
 }
 
-// The scheduler writes allocations, with the parameters of tenants in them.
+// The scheduler writes allocations, and these contain opaque parameters supplied by users.
 void examine(const kubeapi::ResourceClaim& claim, std::string_view input) {
   if (claim.allocation == nullptr) return;
   std::string json;
   kubeapi::JsonOut out(json);
   out.element(
       [&] { encodeAllocation(*claim.allocation, kubeapi::OpaqueParameters::kWritten, out); });
-  // Parameters that only Go reads go back as they came, and must stay inside their field.
+  // Parameters that only Go can parse are written back unchanged. They must not break out of their
+  // field.
   if (kubeapi::JsonScan::lengthOfValue(json) != json.size()) fuzz::broken("a field leaked", input);
   if (nlohmann::json::accept(input)) examineRaw(json, input);
 }
@@ -105,13 +107,13 @@ void examine(const T& object, std::string_view input) {
   if (object.meta.name.empty()) fuzz::broken("an object without a name", input);
 }
 
-// The bytes as an object, as a page and as a watch event.
+// Decodes the input as a single object, as a list page and as a watch event.
 template <typename T>
 void decodeAll(std::string_view input) {
   static kubeapi::Decoder<T> decoder;
   if (const auto object = decoder.object(input)) {
     examine(**object, input);
-    // What is an object alone is one in a page and in an event, too.
+    // An object that decodes on its own must also decode inside a list and inside a watch event.
     const auto page = decoder.list("{\"items\":[" + std::string(input) + "]}");
     if (!page || page->items.size() != 1) fuzz::broken("an object is lost in a page", input);
     const auto event = decoder.event("{\"type\":\"ADDED\",\"object\":" + std::string(input) + "}");
@@ -182,7 +184,7 @@ STOWAGE_FUZZ_TARGET(extender_answers) {
 STOWAGE_FUZZ_TARGET(hook_answers) {
   const std::string message = kubeapi::hooks::messageOf(input);
   if (message.size() > 512) fuzz::broken("a message is too long", input);
-  // It goes into a status and into events as it is.
+  // The message is copied into the status and into events, so it must survive encoding unchanged.
   if (kubeapi::hooks::messageOf(kubeapi::hooks::encodeMessage(message)) != message) {
     fuzz::broken("a message is not what was written", input);
   }
@@ -203,13 +205,13 @@ STOWAGE_FUZZ_TARGET(quantity) {
   if (!first) return;
   const std::string text = first->toString();
   const auto second = Quantity::parse(text);
-  // Canonical text may be longer than what is accepted; then there is nothing to read back.
+  // The canonical text can exceed the parser's length limit. In that case it cannot be read back.
   if (!second) {
     if (text.size() <= 256) fuzz::broken("canonical text is refused", input);
     return;
   }
-  // Without a suffix the text does not tell its format: 2812.5Ki prints 2880000, which reads as
-  // decimal.
+  // A text without a suffix loses its format. For example, 2812.5Ki prints as 2880000, which is
+  // read back as decimal.
   if (second->format() == first->format() && second->toString() != text) {
     fuzz::broken("canonical text is not canonical", input);
   }

@@ -1,4 +1,4 @@
-// Entry of libFuzzer for the one target that this program is built for.
+// The libFuzzer entry point. It runs the one target that STOWAGE_FUZZ_NAME selects.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>

@@ -1,5 +1,5 @@
-// Every target on its corpus, and on damaged copies of it: cut off at every place, bytes changed,
-// pieces doubled. Deterministic. A target without a corpus is an error.
+// Runs every fuzz target on its corpus, and on copies that are truncated or have changed, removed
+// or duplicated bytes. The test is deterministic, and fails if a target has no corpus.
 #include <gtest/gtest.h>
 
 #include <algorithm>

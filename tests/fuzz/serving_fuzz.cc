@@ -1,4 +1,4 @@
-// What clients send to the servers before they are authenticated: HTTP requests and tokens.
+// Fuzzes the input that unauthenticated clients can send to the servers: HTTP requests and tokens.
 #include <algorithm>
 #include <string>
 
@@ -31,7 +31,8 @@ STOWAGE_FUZZ_TARGET(http_request) {
     fuzz::broken("a request has changed where the answer's head ends", input);
 }
 
-// The first line is a key set, the rest a token. No seed has a valid signature.
+// The first line is a key set, and the rest is a token. No corpus file has a valid signature, so
+// every token must be refused.
 STOWAGE_FUZZ_TARGET(signed_token) {
   const std::size_t line = std::min(input.find('\n'), input.size());
   const auto keys = hookserver::parseKeySet(input.substr(0, line));

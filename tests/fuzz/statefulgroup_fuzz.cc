@@ -1,5 +1,5 @@
-// What the operator reads of objects that others may have made or changed: revisions, and living
-// objects that it compares with what it rendered.
+// Fuzzes the objects that the operator reads but that others can create or change: revisions, and
+// the live objects that it compares with its desired state.
 #include <nlohmann/json.hpp>
 
 #include "fuzz/fuzz_target.h"

@@ -1,5 +1,6 @@
-// A program on the released client library. It must compile and pass unchanged: only add to it.
-// client_test.py also includes every header of released_headers.txt.
+// A program that uses the released API of the client library. Existing code must keep compiling and
+// passing, so only add to this file. client_test.py also includes every header of
+// released_headers.txt.
 #include <cstdlib>
 #include <iostream>
 

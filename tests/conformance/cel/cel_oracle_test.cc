@@ -1,6 +1,6 @@
-// lib/cel beside k8s.io/dynamic-resource-allocation/cel. What upstream compiles must compile here,
-// and give the same bool or the same error text. STOWAGE_CEL_CASES and STOWAGE_CEL_SEED choose
-// cases.
+// Compares lib/cel with k8s.io/dynamic-resource-allocation/cel. Every selector that upstream
+// compiles must compile here, and give the same result or the same error text. STOWAGE_CEL_CASES
+// and STOWAGE_CEL_SEED set the number of cases and the seed.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -55,7 +55,8 @@ TEST(CelOracle, GeneratedSelectorsGiveTheSameValuesAndErrors) {
       const std::string ours = ourAnswer(given);
       const bool shows_value = theirs.starts_with("error: no such key: =");
       ++counts[shows_value ? "other value" : theirs.substr(0, theirs.find(':'))];
-      // No API server stores these, and lib/cel checks no types.
+      // Skip selectors that upstream refuses. The API server never stores them, and lib/cel does no
+      // type checking.
       if (theirs.starts_with("refused")) continue;
       ++compared;
       if (ours == theirs) continue;

@@ -12,12 +12,14 @@ namespace stowage::conformance {
 
 namespace {
 
-// `$x` is one of the alternatives of rule x, which semicolons separate. A capital letter may also
-// become its small one, and does so at the greatest depth.
-// Go walks a map in random order, so loops over maps have bodies that cannot fail.
-// The other differences in docs/reference/device-selectors.md are left out as well.
+// The grammar of the generated selectors. `$x` expands to one of the alternatives of rule x, which
+// are separated by semicolons. An upper-case rule may be replaced by its lower-case rule, and
+// always is at the maximum depth.
+// Go iterates over maps in random order, so loops over maps only have bodies that cannot fail. The
+// grammar also avoids the other differences listed in docs/reference/device-selectors.md.
 const std::map<char, std::string_view> kGrammar = {
-    // A selector gives only a bool, so `=` shows other values in the error about a missing key.
+    // A selector can only return a bool. To compare other values, rule `=` uses them as a missing
+    // map key, which the error message prints.
     {'^',
      "$B;$B;$B;$B;$B;$B;$B && $B;$B || $B;$=$S];$=$S];$=string($I)];$=string($I)];"
      "$=string($U)];$=string($D)];$=$W.join('|')];$=$L.map(x, string(x)).join('|')];"
@@ -118,7 +120,8 @@ const std::map<char, std::string_view> kGrammar = {
     {'j', ";;;i;B;.; "},
     {'q', "quantity('$k');device.capacity[$h].memory;device.capacity[device.driver]['memory']"},
     {'Q', "$q;$q;$Q.add($Q);$Q.sub($Q);$Q.add($I);$Q.sub($I);quantity($S);quantity('$k$j')"},
-    // Quantities that nothing compares: upstream's comparison can change how they are stored.
+    // These quantities are never compared, because upstream's comparison can change how a quantity
+    // is stored.
     {'c', "$6;$6;$6.add($6);$6.sub($6);$6.add($1)"},
     {'6', "quantity('$k');device.capacity[$h].cores"},
     {'z', "1.$7.$7;$7.$7.$7;1.0.0-$8;1.0.0-$8.$8;1.0.0;1.0.0+$8;1.$7.0-$8+$8.01"},

@@ -1,4 +1,4 @@
-// Generated selectors, each with a device.
+// Generates CEL device selectors, each with a device to evaluate it on.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ struct SelectorCase {
   std::string expression;
   std::string driver;
   kubeapi::Device device;
-  std::string question;  // the same for tests/controlplane/oracle/cel
+  std::string question;  // This case, encoded for tests/controlplane/oracle/cel.
 };
 
 SelectorCase selectorCase(std::uint64_t seed, int minor);

@@ -1,5 +1,5 @@
-// moveToBoundary: sets what some nodes offer to exactly what their pods and one waiting pod ask for
-// together, or one unit beside it, so that verdicts stand on the edge.
+// Sets the allocatable resources of some nodes to exactly the requests of their pods plus one
+// pending pod, or to one unit more or less. This exposes off-by-one errors in the resource filter.
 #pragma once
 
 #include <nlohmann/json.hpp>

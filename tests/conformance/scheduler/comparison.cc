@@ -27,7 +27,7 @@ Difference differ(std::string kind, const std::string& where, const json& upstre
   return {std::move(kind), where + ": upstream " + upstream.dump() + ", ours " + ours.dump()};
 }
 
-// What upstream makes of a node: null when it is feasible.
+// Returns kube-scheduler's verdict for a node, or null if the node is feasible.
 const json& verdictOf(const json& upstream, const std::string& node,
                       const std::set<std::string>& feasible) {
   if (feasible.contains(node)) return kNothing;
@@ -35,7 +35,7 @@ const json& verdictOf(const json& upstream, const std::string& node,
   return own.is_null() ? at(upstream, "absent") : own;
 }
 
-// The parts of a message, without numbers and names of nodes.
+// Splits a message into phrases, with every number replaced by "*".
 std::set<std::string> phrasesOf(const std::string& message) {
   static const std::regex kNumber("[0-9]+");
   static const std::regex kSeparator("[.,:] |\\.$");
@@ -43,7 +43,7 @@ std::set<std::string> phrasesOf(const std::string& message) {
   return {std::sregex_token_iterator(text.begin(), text.end(), kSeparator, -1), {}};
 }
 
-// What only one of two messages says.
+// Describes the difference between two messages by the phrases that only one of them has.
 std::string kindOfMessages(const std::string& upstream, const std::string& ours) {
   const auto theirs = phrasesOf(upstream);
   const auto mine = phrasesOf(ours);
@@ -85,7 +85,8 @@ std::optional<Difference> compareScores(const json& upstream, const json& ours) 
                     at(scores, part), at(own, part));
     }
   }
-  // What upstream skips must not tell nodes apart here.
+  // If kube-scheduler skips a score plugin, that plugin must give all nodes the same score in
+  // Stowage.
   for (const auto& [plugin, scores] : mine.items()) {
     if (theirs.is_object() && theirs.contains(plugin)) continue;
     if (!allEqual(scores["normalised"])) {
@@ -115,7 +116,8 @@ std::optional<Difference> compareChoice(const json& upstream, const json& ours) 
 std::optional<Difference> comparePreemption(const json& upstream, const json& ours) {
   const json& theirs = at(upstream, "preemption");
   const json& mine = at(ours, "preemption");
-  // Upstream's "not found" after a rejection before any node was looked at says that nothing helps.
+  // If PreFilter rejected the pod, kube-scheduler's preemption reports a "not found" error. That
+  // only means that preemption cannot help, so it is not a difference.
   const bool looked = at(upstream, "preFilter").is_null();
   if (looked && at(theirs, "error").is_string())
     return differ("preemption error", "preemption", theirs, mine);
@@ -126,7 +128,7 @@ std::optional<Difference> comparePreemption(const json& upstream, const json& ou
   return std::nullopt;
 }
 
-// The text without what PostFilter plugins say.
+// Returns the message without the part that PostFilter plugins append.
 std::string withoutPostFilter(std::string message) {
   for (const char* begin : {" no new claims to deallocate", " preemption: "}) {
     message = message.substr(0, message.find(begin));

@@ -1,5 +1,5 @@
-// Comparison: kube-scheduler's answer about one pod against ours, both in the form that oracle/
-// scheduler/question.go describes. Pure.
+// Compares the answers of kube-scheduler and Stowage about one pod. Both have the format that
+// oracle/scheduler/question.go describes. The functions have no side effects.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -11,26 +11,27 @@
 namespace stowage::conformance {
 
 struct Difference {
-  // What kind it is, without names and numbers: a case that is made smaller must keep it.
+  // The kind of difference, without names and numbers. Shrinking a case must preserve it.
   std::string kind;
   std::string detail;
 };
 
-// nullopt: they agree on every node's verdict, plugin, code and reasons, on every score, on the
-// message, on what preemption would do, and our choice is one that upstream could have made.
-// `preemption` false: all but what preemption would do and say.
+// Returns nullopt if the answers agree on every node's verdict, plugin, code and reasons, on every
+// score, on the message and on preemption, and if kube-scheduler could have chosen the same node.
+// If `preemption` is false, preemption and its part of the message are ignored.
 std::optional<Difference> compareAnswers(const nlohmann::json& upstream, const nlohmann::json& ours,
                                          bool preemption = true);
 
-// A documented deviation (docs/reference/deviations.md) that a question runs into.
+// A documented deviation from kube-scheduler (tests/conformance/README.md) that affects a generated
+// case, so that part of the comparison must be skipped.
 struct Mask {
-  std::string name;  // empty: none
-  // What is not comparable.
+  std::string name;  // Empty if no deviation applies.
+  // The part of the comparison to skip.
   enum class Scope { kNothing, kPreemption, kPod } scope = Scope::kNothing;
 };
-// Of every pod of the question.
+// Returns the deviation that affects all pods of the question, if there is one.
 Mask maskOfCase(const nlohmann::json& question);
-// Of one of its pods, beside a kube-scheduler of these features.
+// Returns the deviation that affects one pod, for a kube-scheduler with these features.
 Mask maskOfPod(const nlohmann::json& question, const nlohmann::json& pod,
                const kubeapi::SchedulerFeatures& features);
 

@@ -1,5 +1,5 @@
-// Adds the fields that only Kubernetes 1.38 has to a generated case, and makes the combinations
-// common that this version counts differently. Pure, apart from the dice.
+// Adds the fields that are new in Kubernetes 1.38 to a generated case. It often produces the
+// combinations of fields whose resources 1.38 counts differently from earlier versions.
 #pragma once
 
 #include <nlohmann/json.hpp>

@@ -1,5 +1,5 @@
-// The feature gates of a case: some kube-schedulers run with other gates than the defaults of their
-// version. Pure functions.
+// Chooses the feature gates of a generated case, so that some cases run with other gates than the
+// defaults of their Kubernetes version.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -9,10 +9,11 @@
 
 namespace stowage::conformance {
 
-// As the oracle takes them: {"VolumeLimitScaling": false}. Gates that depend on each other agree.
+// Returns random gates in the oracle's format, such as {"VolumeLimitScaling": false}. Gates that
+// depend on each other are set consistently.
 nlohmann::json makeGates(Dice& dice, const kubeapi::SchedulerFeatures& features);
 
-// What a kube-scheduler with these features has with the question's gates.
+// Returns the features of the same Kubernetes version with the question's gates applied.
 kubeapi::SchedulerFeatures featuresOf(const nlohmann::json& question,
                                       const kubeapi::SchedulerFeatures& features);
 

@@ -34,7 +34,8 @@ json allocatable(Dice& dice) {
   return list;
 }
 
-// An image is as large wherever it lies: upstream's cache keeps the size that it saw first.
+// An image has the same size on every node, because kube-scheduler's cache keeps the first size
+// that it sees.
 std::int64_t sizeOf(const std::string& image, std::uint64_t salt) {
   static const std::vector<std::int64_t> kMegabytes = {1,   20,  24,  60,   150,
                                                        400, 700, 999, 1001, 1500};
@@ -58,7 +59,7 @@ json node(Dice& dice, const GeneratorOptions& options, std::size_t number, std::
   const std::string name = "node-" + std::to_string(number);
   json labels = json::object();
   if (dice.chance(96)) labels[kHost] = name;
-  if (dice.chance(4)) labels[kHost] = "node-0";  // two nodes under one host name
+  if (dice.chance(4)) labels[kHost] = "node-0";  // Two nodes share one hostname label.
   if (dice.chance(92)) labels[kZone] = kZones[dice.below(2 + dice.below(3))];
   if (dice.chance(40)) labels[kRegion] = dice.pick(Names{"north", "south"});
   if (dice.chance(50)) labels[kRack] = dice.pick(Names{"r1", "r2", "r3"});
@@ -187,11 +188,12 @@ void addRandomArgs(Dice& dice, const GeneratorOptions& options, json& profile) {
   }
 }
 
-// Profiles differ in what they score with and by how much; all filters are on.
+// Generates a scheduler configuration. Score plugins, weights and plugin arguments vary, and all
+// filters stay enabled.
 std::string configuration(Dice& dice, const GeneratorOptions& options, bool plain) {
   json profile = {{"schedulerName", "stowage-scheduler"}};
   json& score = profile["plugins"]["score"];
-  // Without claims it gives every node 0: there is nothing to compare.
+  // The generated pods have no ResourceClaims, so this plugin would give every node 0.
   score["disabled"].push_back({{"name", "DynamicResources"}});
   if (!options.balanced_allocation)
     score["disabled"].push_back({{"name", "NodeResourcesBalancedAllocation"}});
@@ -203,18 +205,18 @@ std::string configuration(Dice& dice, const GeneratorOptions& options, bool plai
       score["enabled"].push_back({{"name", "NodeAffinity"}, {"weight", dice.between(1, 20)}});
     addRandomArgs(dice, options, profile);
   }
-  // As upstream's default without services and the like to spread by.
   const json all = {{"apiVersion", "kubescheduler.config.k8s.io/v1"},
                     {"kind", "KubeSchedulerConfiguration"},
                     {"profiles", {profile}}};
   return all.dump();
 }
 
-// A third of the clusters has storage; there most pods have volumes.
+// Adds storage objects, and gives volumes to most pending pods and half of the running pods.
 void addVolumes(Dice& dice, std::size_t nodes, json& question) {
   VolumeMaker volumes(dice, nodes);
   volumes.addObjects(question);
-  // Storage is to be made for some of them, and nodes differ in how much is left.
+  // In some clusters, pods need newly provisioned volumes and the free storage capacity differs
+  // between nodes.
   const bool to_be_made = dice.chance(35);
   if (to_be_made) volumes.addCapacities(question);
   for (json& pod : question["pods"]) {
@@ -250,7 +252,8 @@ GeneratorOptions builtFeatures(const kubeapi::SchedulerFeatures& features) {
   built.nominated = true;
   built.preemption = true;
   built.features = features;
-  // Since 1.37 they are rejected before any node is looked at. No cluster has such pods.
+  // Since 1.37, kube-scheduler rejects a pending pod with nodeName before it checks any node. Real
+  // clusters have no such pods.
   built.node_name = features.minor < 37;
   return built;
 }

@@ -1,6 +1,7 @@
-// SchedulerGenerator: random clusters and pods as JSON of API objects, the way an API server would
-// hold them. Few names and few labels, so that things meet; amounts near what is free, so that
-// verdicts stand on the edge. The same seed, index and options give the same case. Not thread safe.
+// Generates random clusters and pods as JSON, in the form that an API server would store. It uses
+// few names and labels, so that selectors often match. Requests are close to the free capacity, so
+// that small errors change the verdict. The same seed, index and options give the same case. Not
+// thread safe.
 #pragma once
 
 #include <cstdint>
@@ -15,13 +16,13 @@ namespace stowage::conformance {
 
 using nlohmann::json;
 
-// One switch per plugin or field that a case may use: cases that need what is not built are not
-// made, rather than compared with closed eyes.
+// Each option allows the generator to use one plugin or field. This way, cases that need an
+// unsupported feature are never generated, and the comparison does not have to ignore them.
 struct GeneratorOptions {
-  bool node_name = false;          // NodeName, for pods that wait although they name their node
+  bool node_name = false;          // NodeName: pending pods that set nodeName
   bool pod_affinity = false;       // InterPodAffinity
   bool topology_spread = false;    // PodTopologySpread
-  bool default_spreading = false;  // its defaults: services, replica sets, ...
+  bool default_spreading = false;  // Default constraints from Services and controllers
   bool added_affinity = false;     // NodeAffinityArgs.addedAffinity
   bool balanced_allocation = false;
   bool requested_to_capacity_ratio = false;
@@ -31,15 +32,15 @@ struct GeneratorOptions {
   bool volumes = false;  // VolumeRestrictions, NodeVolumeLimits, VolumeBinding, VolumeZone
   bool nominated = false;
   bool preemption = false;
-  kubeapi::SchedulerFeatures features;  // of the kube-scheduler beside us
+  kubeapi::SchedulerFeatures features;  // The features of the reference kube-scheduler.
 };
-// What this version is built to do beside a kube-scheduler of these features.
+// Returns the options for everything that Stowage supports, given kube-scheduler's features.
 GeneratorOptions builtFeatures(const kubeapi::SchedulerFeatures& features);
-// Filters that cases of these options are meant to make say no.
+// Returns the filter plugins that must reject some nodes in cases generated with these options.
 std::vector<std::string> filtersThatMustSayNo(const GeneratorOptions& options);
 
-// A question for the oracle: {"config", "featureGates", "preempt", "nodes", "placed", "pods", ...},
-// as oracle/ scheduler/question.go names them.
+// Generates a question for the oracle, the Go program that runs kube-scheduler's code.
+// oracle/scheduler/question.go describes the fields, such as "config", "nodes" and "pods".
 json makeCase(std::uint64_t seed, std::uint64_t index, GeneratorOptions options);
 
 }  // namespace stowage::conformance

@@ -1,4 +1,5 @@
-// Documented deviations that make a case incomparable (docs/reference/deviations.md).
+// Detects generated cases that cannot be compared, because Stowage deliberately deviates from
+// kube-scheduler on them. tests/conformance/README.md lists the deviations.
 #include <set>
 
 #include "conformance/scheduler/comparison.h"
@@ -8,7 +9,8 @@ namespace {
 
 using nlohmann::json;
 
-// "A pod-level request in binary units with a fraction": upstream adds the overhead again.
+// If a pod-level request has a fraction and a binary unit, such as 1.5Gi, kube-scheduler adds the
+// overhead more than once.
 bool hasPodLevelFraction(const json& pod) {
   const json::json_pointer memory("/spec/resources/requests/memory");
   if (!pod.contains(memory)) return false;
@@ -16,7 +18,7 @@ bool hasPodLevelFraction(const json& pod) {
   return amount.find('.') != std::string::npos && amount.ends_with("i");
 }
 
-// "Sums of requests never wrap": one amount this large is enough to wrap upstream's sum.
+// One request this large can overflow kube-scheduler's sum of requests. Stowage's sums saturate.
 bool hasHugeRequest(const json& pod) {
   const json::json_pointer containers("/spec/containers");
   if (!pod.contains(containers)) return false;
@@ -29,7 +31,8 @@ bool hasHugeRequest(const json& pod) {
   return false;
 }
 
-// "A namespaceSelector that no labels at all would meet": upstream lets it select every namespace.
+// Returns whether the term's namespaceSelector would match a namespace without labels. Some
+// kube-scheduler releases let such a selector match every namespace.
 bool selectsUnlabelled(const json& term) {
   if (!term.contains("namespaceSelector")) return false;
   const json& selector = term["namespaceSelector"];
@@ -55,7 +58,7 @@ bool hasTermForUnlabelled(const json& pod) {
   return false;
 }
 
-// "A claim that a pod names in two volumes": upstream asks for a volume for each of them.
+// If a pod names one claim in two volumes, kube-scheduler looks for two persistent volumes.
 bool namesClaimTwice(const json& pod) {
   const json::json_pointer volumes("/spec/volumes");
   if (!pod.contains(volumes)) return false;
@@ -81,7 +84,8 @@ std::set<std::string> claimsOf(const json& pod) {
   return claims;
 }
 
-// "A ReadWriteOncePod claim that a pod of an unknown node uses": upstream forgets such pods.
+// kube-scheduler forgets pods whose node does not exist, so it considers their ReadWriteOncePod
+// claims free. Stowage does not.
 bool usesClaimOfUnknownNode(const json& question, const json& pod) {
   const auto own = claimsOf(pod);
   if (own.empty()) return false;
@@ -98,15 +102,16 @@ bool usesClaimOfUnknownNode(const json& question, const json& pod) {
 
 bool isTerminating(const json& pod) { return pod["metadata"].contains("deletionTimestamp"); }
 
-// `label_keys`: matchLabelKeys count.
+// Returns whether the constraint's selector excludes any pod. matchLabelKeys is considered only if
+// `label_keys` is true.
 bool hasRequirements(const json& constraint, const json& pod, bool label_keys) {
-  if (!constraint.contains("labelSelector")) return true;  // selects nothing at all
+  if (!constraint.contains("labelSelector")) return true;  // It matches no pod.
   const json& selector = constraint["labelSelector"];
   for (const char* part : {"matchLabels", "matchExpressions"}) {
     if (selector.contains(part) && !selector[part].empty()) return true;
   }
   if (!label_keys) return false;
-  // Keys that the pod does not have ask for nothing.
+  // A key adds a requirement only if the pod has that label.
   for (const json& key : constraint.value("matchLabelKeys", json::array())) {
     if (pod["metadata"].value("labels", json::object()).contains(key.get<std::string>()))
       return true;
@@ -114,7 +119,8 @@ bool hasRequirements(const json& constraint, const json& pod, bool label_keys) {
   return false;
 }
 
-// "Spreading counts as it always does": upstream takes pods away that it never counted.
+// Topology spreading does not count terminating pods, nor (before 1.38) the pods of an empty
+// selector. kube-scheduler's preemption still subtracts such pods from its counts.
 Mask::Scope spreadsByWhatIsNotCounted(const json& question, const json& pod,
                                       const kubeapi::SchedulerFeatures& features) {
   const json::json_pointer constraints("/spec/topologySpreadConstraints");
@@ -125,7 +131,8 @@ Mask::Scope spreadsByWhatIsNotCounted(const json& question, const json& pod,
     for (const json& one : pod.at(constraints)) {
       if (one["whenUnsatisfiable"] != "DoNotSchedule") continue;
       hard = true;
-      // Nominated pods are added by their selector, too.
+      // kube-scheduler also counts nominated pods for an empty selector, so the filter result can
+      // differ too.
       if (!features.spreads_by_empty_selectors && !hasRequirements(one, pod, label_keys))
         return Mask::Scope::kPod;
     }
@@ -138,7 +145,7 @@ Mask::Scope spreadsByWhatIsNotCounted(const json& question, const json& pod,
   return Mask::Scope::kNothing;
 }
 
-// Host ports, as "ip/protocol/port".
+// Returns the pod's host ports as "ip/protocol/port".
 std::set<std::string> hostPortsOf(const json& pod) {
   std::set<std::string> ports;
   for (const char* list : {"containers", "initContainers"}) {
@@ -155,7 +162,8 @@ std::set<std::string> hostPortsOf(const json& pod) {
   return ports;
 }
 
-// "A host port that two pods of a node hold": upstream frees it when one of them leaves.
+// If two pods on a node use the same host port, kube-scheduler's preemption considers the port free
+// as soon as one of them is removed.
 bool wantsPortsWhereTwoHoldOne(const json& question, const json& pod) {
   if (hostPortsOf(pod).empty()) return false;
   std::set<std::string> held;
@@ -174,13 +182,13 @@ bool isExclusive(const json& claim) {
   return false;
 }
 
-// "The users of a ReadWriteOncePod claim": upstream thinks that it is free once one of two users
-// has left, and takes a pod for a user whose claim has that name in another namespace.
+// kube-scheduler's preemption considers a ReadWriteOncePod claim free once one of its two users is
+// removed. It also counts pods that use a claim of the same name in another namespace.
 bool exclusiveClaimHasOddUsers(const json& question, const json& pod) {
   if (!question.contains("persistentVolumeClaims")) return false;
   const std::string ns = pod["metadata"]["namespace"];
   const auto own = claimsOf(pod);
-  std::set<std::string> exclusive;  // names
+  std::set<std::string> exclusive;  // The names of the pod's ReadWriteOncePod claims.
   for (const json& claim : question["persistentVolumeClaims"]) {
     const std::string name = claim["metadata"]["name"];
     if (claim["metadata"]["namespace"] != ns || !own.contains(ns + "/" + name)) continue;
@@ -207,8 +215,8 @@ bool hasRequiredTerms(const json& pod, std::initializer_list<const char*> kinds)
   return false;
 }
 
-// "The anti-affinity of a nominated pod": upstream does not see it when the pod has no terms of its
-// own and no placed pod keeps it away.
+// kube-scheduler ignores the anti-affinity of a nominated pod if the pending pod has no affinity
+// terms of its own and matches no anti-affinity term of a running pod.
 bool isKeptAwayByNominated(const json& question, const json& pod) {
   if (!question.contains("nominated")) return false;
   if (hasRequiredTerms(pod, {"podAffinity", "podAntiAffinity"})) return false;
@@ -246,7 +254,7 @@ Mask maskOfPod(const json& question, const json& pod, const kubeapi::SchedulerFe
   if (isKeptAwayByNominated(question, pod)) {
     return {"anti-affinity of a nominated pod", Mask::Scope::kPod};
   }
-  // What leaves the whole pod out goes before what leaves out its preemption only.
+  // A deviation that skips the whole pod takes precedence over one that skips only preemption.
   const Mask spreading{"spreading beside pods that never count",
                        spreadsByWhatIsNotCounted(question, pod, features)};
   if (spreading.scope == Mask::Scope::kPod) return spreading;

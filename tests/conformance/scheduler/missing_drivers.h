@@ -1,15 +1,15 @@
-// kube-scheduler looks at the volumes of a pod in random order, and names the first CSI driver that
-// the node lacks (nodevolumelimits/csi.go, gate VolumeLimitScaling). Which one it names cannot be
-// compared, and so neither can how many nodes it counts for each.
+// kube-scheduler checks the volumes of a pod in random order, and names the first CSI driver that
+// the node lacks (nodevolumelimits/csi.go, gate VolumeLimitScaling). So neither the driver's name
+// nor the number of nodes for each driver can be compared.
 #pragma once
 
 #include <nlohmann/json.hpp>
 
 namespace stowage::conformance {
 
-// Whether an answer says that a node lacks a driver.
+// Returns whether the answer says that a node lacks a CSI driver.
 bool namesMissingDriver(const nlohmann::json& answer);
-// The answer without the names of those drivers; their nodes are added up.
+// Returns the answer with the names of missing drivers replaced by the total number of such nodes.
 nlohmann::json withoutMissingDrivers(const nlohmann::json& answer);
 
 }  // namespace stowage::conformance

@@ -21,7 +21,7 @@ void writeAll(int fd, const std::string& text) {
   std::size_t done = 0;
   while (done < text.size()) {
     const ssize_t n = write(fd, text.data() + done, text.size() - done);
-    if (n <= 0) return;  // receive() says so
+    if (n <= 0) return;  // receive() reports the failure.
     done += static_cast<std::size_t>(n);
   }
 }
@@ -50,7 +50,7 @@ OracleProcess::OracleProcess(const std::string& binary) {
 
 OracleProcess::~OracleProcess() {
   if (writer_.joinable()) writer_.join();
-  close(to_);  // its end of input: it ends by itself
+  close(to_);  // The oracle exits when its input ends.
   std::fclose(from_);
   waitpid(pid_, nullptr, 0);
 }

@@ -1,5 +1,6 @@
-// OracleProcess: a long-lived process that answers one line per line. Questions are written by a
-// thread of its own, so that the asker can work while it answers. Not thread safe.
+// Runs an oracle (a Go program with kube-scheduler's code) as a long-lived process that prints one
+// line for each input line. A separate thread writes the questions, so that the caller can work
+// while the oracle answers. Not thread safe.
 #pragma once
 
 #include <sys/types.h>
@@ -13,16 +14,16 @@ namespace stowage::conformance {
 
 class OracleProcess {
  public:
-  // Ends the test program when the process cannot be started.
+  // Exits the test program if the process cannot be started.
   explicit OracleProcess(const std::string& binary);
   ~OracleProcess();
   OracleProcess(const OracleProcess&) = delete;
   OracleProcess& operator=(const OracleProcess&) = delete;
 
-  // Hands over questions; the answers of the last batch must have been received.
+  // Sends a batch of questions. All answers to the previous batch must have been received.
   void send(std::vector<std::string> questions);
-  // Waits for the answer to the next question of the batch. Ends the test program when there is
-  // none.
+  // Waits for the answer to the next question of the batch. Exits the test program if the oracle
+  // stops without answering.
   std::string receive();
 
  private:

@@ -59,7 +59,7 @@ void PodMaker::resources(json& spec) {
   }
   if (dice_.chance(8)) spec["overhead"] = {{"cpu", "250m"}, {"memory", "120Mi"}};
   if (options_.pod_level_resources && dice_.chance(8)) {
-    // Not 1.5Gi: ../README.md, "counted once with the overhead".
+    // Avoid 1.5Gi, for which kube-scheduler adds the overhead more than once (../README.md).
     json level = json::object();
     if (dice_.chance(80)) level["cpu"] = dice_.pick(Names{"500m", "1", "2"});
     if (dice_.chance(60)) level["memory"] = dice_.pick(Names{"512Mi", "1Gi", "2Gi"});
@@ -67,14 +67,15 @@ void PodMaker::resources(json& spec) {
   }
 }
 
-// What the kubelet reports of a resize that is under way: such pods count as the larger of both.
+// Adds the status that the kubelet reports during an in-place resize. The scheduler then counts the
+// larger of the spec and the status.
 void PodMaker::resizes(json& pod) {
   json& status = pod["status"];
   const auto report = [&](const json& containers, const char* field) {
     for (const json& one : containers) {
       if (!dice_.chance(70)) continue;
       json of = {{"name", one["name"]}};
-      // An API server leaves out empty lists.
+      // The API server omits empty lists.
       const json actuated = dice_.chance(80) ? requests() : json();
       const json allocated = dice_.chance(70) ? requests() : json();
       if (!actuated.empty()) of["resources"]["requests"] = actuated;
@@ -161,7 +162,7 @@ void PodMaker::tolerations(json& spec) {
     if (!exists || dice_.chance(85)) one["key"] = dice_.pick(kTaintKeys);
     if (dice_.chance(15)) one["key"] = "node.kubernetes.io/unschedulable";
     if (!exists) one["value"] = dice_.pick(kTaintValues);
-    if (one.contains("key") && dice_.chance(12)) {  // by number, where a feature gate allows it
+    if (one.contains("key") && dice_.chance(12)) {  // Lt and Gt only work with their feature gate.
       one["operator"] = dice_.pick(Names{"Lt", "Gt"});
       one["value"] = dice_.pick(Names{"0", "3", "7", "9"});
     }
@@ -212,7 +213,8 @@ json PodMaker::pending(const std::string& name) {
   json one = pod(name);
   json& spec = one["spec"];
   spec["schedulerName"] = "stowage-scheduler";
-  // Half of the pods are about one thing, so that filters asked late have their say.
+  // Half of the pods have mainly one kind of constraint. Otherwise the first filters would reject
+  // most nodes, and the later filters would rarely run.
   const bool mixed = dice_.chance(50);
   const std::uint64_t topic = dice_.below(5);
   if (mixed || topic == 0) nodeAffinity(spec);
@@ -239,7 +241,7 @@ json PodMaker::placed(const std::string& name, const std::string& node) {
     one["metadata"]["deletionGracePeriodSeconds"] = 30;
   }
   if (dice_.chance(20)) {
-    // The amounts of several containers add up in more than one way.
+    // With several containers, the sum of the maxima can differ from the maximum of the sums.
     json& containers = one["spec"]["containers"];
     if (containers.size() == 1 && dice_.chance(60)) containers.push_back(container("more", false));
     resizes(one);

@@ -1,4 +1,4 @@
-// PodMaker: random pods for the generator, pending and placed. Not thread safe.
+// Generates random pods, both pending and bound to a node. Not thread safe.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -16,7 +16,7 @@ class PodMaker {
 
   json pending(const std::string& name);
   json placed(const std::string& name, const std::string& node);
-  // {"matchLabels": ..., "matchExpressions": ...} over the labels that pods carry.
+  // Returns a random label selector that uses the labels of generated pods.
   json labelSelector(const json& own_labels);
 
  private:

@@ -1,12 +1,13 @@
-// What pods say about other pods: labels selected, affinity, spreading.
+// Generates the rules that relate a pod to other pods: label selectors, pod affinity and topology
+// spread constraints.
 #include "conformance/scheduler/pod_maker.h"
 #include "conformance/scheduler/vocabulary.h"
 
 namespace stowage::conformance {
 namespace {
 
-// The API server writes match(Mis)LabelKeys into the selector when it stores the pod
-// (pkg/registry/core/pod/strategy.go, v1.36.3); the keys stay beside it.
+// The API server merges matchLabelKeys and mismatchLabelKeys into the selector when it stores the
+// pod, and keeps the keys as well (pkg/registry/core/pod/strategy.go, v1.36.3).
 void mergeLabelKeys(json& holder, const json& labels, const char* field, const char* op) {
   if (!holder.contains(field)) return;
   for (const std::string key : holder[field]) {
@@ -20,7 +21,7 @@ void mergeLabelKeys(json& holder, const json& labels, const char* field, const c
 
 json PodMaker::labelSelector(const json& own_labels) {
   json selector = json::object();
-  if (dice_.chance(5)) return selector;  // everything
+  if (dice_.chance(5)) return selector;  // An empty selector matches every pod.
   if (dice_.chance(70)) {
     const bool own = dice_.chance(60) && own_labels.contains("app");
     selector["matchLabels"]["app"] = own ? own_labels["app"].get<std::string>() : dice_.pick(kApps);
@@ -102,7 +103,7 @@ void PodMaker::spread(json& pod, unsigned percent) {
                 {"topologyKey", dice_.pick(kKeys)},
                 {"whenUnsatisfiable", hard ? "DoNotSchedule" : "ScheduleAnyway"}};
     if (one["topologyKey"] == "absent" && dice_.chance(60)) one["topologyKey"] = kZone;
-    bool repeated = false;  // the API server refuses such a pod
+    bool repeated = false;  // The API server refuses duplicate constraints.
     for (const json& other : constraints) {
       repeated |= other["topologyKey"] == one["topologyKey"] &&
                   other["whenUnsatisfiable"] == one["whenUnsatisfiable"];
@@ -114,7 +115,7 @@ void PodMaker::spread(json& pod, unsigned percent) {
     if (dice_.chance(25)) one["nodeTaintsPolicy"] = dice_.pick(Names{"Honor", "Ignore"});
     if (one.contains("labelSelector") && dice_.chance(15)) {
       one["matchLabelKeys"] = {kHash};
-      // Servers before 1.34 stored the keys only.
+      // API servers before 1.34 stored the keys without merging them into the selector.
       if (dice_.chance(50)) mergeLabelKeys(one, labels, "matchLabelKeys", "In");
     }
     constraints.push_back(std::move(one));

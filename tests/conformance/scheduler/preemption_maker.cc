@@ -12,8 +12,9 @@ namespace {
 
 using nlohmann::json;
 
-// No two pods started together: which of them stays is a deviation (docs/reference/deviations.md).
-// At most one has not started: upstream takes the time of each look for such a pod.
+// Gives every pod a different start time, because the schedulers break ties between victims
+// differently (../README.md). At most one pod has no start time, because kube-scheduler uses the
+// current time for such a pod, and that changes between comparisons.
 void startApart(Dice& dice, json& placed) {
   for (std::size_t i = 0; i < placed.size(); ++i) {
     placed[i]["status"]["startTime"] =
@@ -48,7 +49,7 @@ json budget(Dice& dice, const json& placed, std::size_t number) {
   }
   if (dice.chance(95)) one["spec"]["selector"] = std::move(selector);
   one["status"]["disruptionsAllowed"] = dice.pick(std::vector<int>{0, 0, 0, 0, 1, 1, 2, -1});
-  // The eviction of this pod has been counted already.
+  // The budget already lists this pod as disrupted.
   if (!placed.empty() && dice.chance(25)) {
     const json& pod = dice.pick(placed.get<std::vector<json>>());
     one["metadata"]["namespace"] = pod["metadata"]["namespace"];
@@ -58,7 +59,7 @@ json budget(Dice& dice, const json& placed, std::size_t number) {
   return one;
 }
 
-// Makes a budget select all that another one does.
+// Makes `budget` select at least the pods that `other` selects.
 void overlap(Dice& dice, const json& other, json& budget) {
   budget["metadata"]["namespace"] = other["metadata"]["namespace"];
   budget["spec"] = other.value("spec", json::object());
@@ -67,7 +68,8 @@ void overlap(Dice& dice, const json& other, json& budget) {
   }
 }
 
-// Nodes that hold as many pods as they may: nobody comes unless somebody leaves.
+// Lowers the pod limit of most nodes to their current number of pods, so that a new pod needs
+// preemption.
 void crowd(Dice& dice, json& question) {
   std::map<std::string, int> held;
   for (const json& pod : question["placed"]) {
@@ -78,7 +80,7 @@ void crowd(Dice& dice, json& question) {
     if (!dice.chance(85)) continue;
     const int pods = held[node["metadata"]["name"].get<std::string>()];
     node["status"]["allocatable"]["pods"] = std::to_string(pods);
-    // Room for more than one of them must be made there.
+    // On these nodes, a new pod may need several victims.
     if (dice.chance(30)) node["status"]["allocatable"]["pods"] = std::to_string(pods - pods / 2);
   }
 }

@@ -1,5 +1,5 @@
-// PreemptionMaker: what makes generated clusters worth preempting in: full nodes, important pods
-// that wait, disruption budgets, victims that are leaving already. Pure.
+// Makes generated clusters exercise preemption, by adding full nodes, pending pods of high
+// priority, PodDisruptionBudgets and victims that are already terminating.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -8,7 +8,7 @@
 
 namespace stowage::conformance {
 
-// Changes the pods and nodes of a question and adds its budgets.
+// Changes the pods and nodes of the question, and adds PodDisruptionBudgets to it.
 void addPreemption(Dice& dice, nlohmann::json& question);
 
 }  // namespace stowage::conformance

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::uint64_t kBatch = 64;
 
-// Kinds of difference beyond these are counted, but not made small.
+// Only this many kinds of difference get a shrunk example. The others are just counted.
 constexpr std::size_t kMostMadeSmall = 60;
 
 json ourAnswer(const json& question, std::uint64_t history,

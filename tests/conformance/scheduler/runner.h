@@ -1,5 +1,5 @@
-// Runner: cases through oracle and subject, counted and compared; for each kind of difference, one
-// case is made small. Not thread safe.
+// Runs generated cases through kube-scheduler (the oracle) and Stowage, and compares the answers.
+// For each kind of difference, it shrinks one case to a small example. Not thread safe.
 #pragma once
 
 #include <cstdint>
@@ -19,17 +19,18 @@ class Runner {
   // Builds the oracle on first use.
   Runner();
 
-  // A kind of difference.
+  // One kind of difference between the two schedulers.
   struct Finding {
-    std::uint64_t pods = 0;   // that differ so
-    std::uint64_t index = 0;  // of a case with one of them
+    std::uint64_t pods = 0;   // The number of pods with this difference.
+    std::uint64_t index = 0;  // The index of a case that shows it.
     Difference difference;
-    nlohmann::json smallest;  // that case, as small as it shows the same kind of difference
+    nlohmann::json smallest;  // That case, shrunk as far as possible.
   };
-  // Cases [first, first + number) of the seed. The most frequent differences come first.
+  // Runs the cases [first, first + number) of the seed. Returns the most frequent differences
+  // first.
   std::vector<Finding> run(std::uint64_t seed, std::uint64_t first, std::uint64_t number,
                            const GeneratorOptions& options);
-  // One case of any origin: at most one difference for each pod.
+  // Compares one generated or stored case. Returns at most one difference for each pod.
   std::vector<Difference> compareOne(const nlohmann::json& question, std::uint64_t history);
 
   [[nodiscard]] const kubeapi::SchedulerFeatures& features() const { return features_; }
@@ -44,7 +45,7 @@ class Runner {
            std::vector<Difference> differences);
   void makeSmall(Finding& finding);
 
-  kubeapi::SchedulerFeatures features_;  // of the oracle's version
+  kubeapi::SchedulerFeatures features_;  // The features of the oracle's Kubernetes version.
   OracleProcess oracle_;
   Statistics statistics_;
 };

@@ -10,7 +10,7 @@ namespace {
 using nlohmann::json;
 using Pointer = json::json_pointer;
 
-// Lists that an API server wants at least one element in.
+// These lists must keep at least one element for the case to stay valid.
 const std::set<std::string> kNeverEmpty = {"accessModes",
                                            "matchLabelExpressions",
                                            "containers",
@@ -20,7 +20,7 @@ const std::set<std::string> kNeverEmpty = {"accessModes",
                                            "nodes",
                                            "names",
                                            "profiles"};
-// Fields that an object cannot do without, or that name it.
+// These fields are never removed, because they are required or identify their object.
 const std::set<std::string> kKept = {"claimName",
                                      "startTime",
                                      "volumeBindingMode",
@@ -62,12 +62,12 @@ const std::set<std::string> kKept = {"claimName",
                                      "sizeBytes",
                                      "nodeSelectorTerms"};
 
-// Every part that may be taken out, outer parts first.
+// Collects every part of the value that may be removed, outer parts first.
 void collect(const json& value, const Pointer& at, const std::string& field,
              std::vector<Pointer>& parts) {
   if (value.is_array()) {
     const bool keep_one = kNeverEmpty.contains(field) && value.size() == 1;
-    // Pods live in them: a pod in a namespace that is not there is another case.
+    // Keep all namespaces, because a pod in a missing namespace would be a different case.
     const bool keep_all = field == "namespaces" && at.parent_pointer().empty();
     for (std::size_t i = value.size(); i-- > 0;) {
       if (!keep_one && !keep_all) parts.push_back(at / i);
@@ -122,8 +122,8 @@ bool removeOne(json& question, const std::function<bool(const json&)>& differs) 
   std::vector<Pointer> parts;
   collect(question, Pointer(), "", parts);
   for (const Pointer& part : parts) {
-    // Earlier removals of this round may have moved or taken it; indices go down, so what is still
-    // there is what it was.
+    // An earlier removal in this round may have removed the part. Array elements are visited from
+    // the last to the first, so the remaining pointers are still valid.
     if (!question.contains(part) || lastOfItsList(question, part)) continue;
     json candidate = question;
     remove(candidate, part);
@@ -137,7 +137,7 @@ bool removeOne(json& question, const std::function<bool(const json&)>& differs) 
 }  // namespace
 
 json shrink(json question, const std::function<bool(const json&)>& differs) {
-  // The cheapest big step: one pod alone.
+  // First try to keep only one pending pod, which removes a lot at little cost.
   for (const json& pod : question["pods"]) {
     json alone = question;
     alone["pods"] = json::array({pod});

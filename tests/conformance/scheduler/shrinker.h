@@ -1,5 +1,5 @@
-// shrink: makes a case smaller while it still shows the same kind of difference: fewer pods, nodes,
-// terms, labels. What it leaves is still what an API server could hold.
+// Shrinks a case by removing pods, nodes, terms and labels, as long as it shows the same kind of
+// difference. The remaining objects are still valid for an API server.
 #pragma once
 
 #include <functional>
@@ -7,7 +7,7 @@
 
 namespace stowage::conformance {
 
-// `differs`: whether the case still shows what is looked for.
+// `differs` returns whether a candidate still shows the difference.
 nlohmann::json shrink(nlohmann::json question,
                       const std::function<bool(const nlohmann::json&)>& differs);
 

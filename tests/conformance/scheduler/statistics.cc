@@ -11,7 +11,7 @@ using nlohmann::json;
 
 namespace {
 
-// What preemption came to for a pod.
+// Returns the names of the preemption outcomes that apply to one pod.
 std::set<std::string> turnsOf(const json& preemption) {
   if (preemption.contains("ineligible")) return {"not eligible"};
   if (!preemption.contains("candidates")) return {"nobody helps"};

@@ -64,7 +64,8 @@ struct World {
   std::unique_ptr<scheduling::Scheduler> scheduler;
 };
 
-// The steps that bring the cluster up, in a random order; per object the order is kept.
+// Delivers the cluster's objects to the scheduler as watch events in random order. The events of
+// one object keep their order.
 class History {
  public:
   History(World& world, std::uint64_t seed) : scheduler_(*world.scheduler), dice_(seed) {}
@@ -114,7 +115,7 @@ class History {
     }
   }
 
-  // Some of them select other pods first.
+  // Some workloads first arrive without their selector, and are updated later.
   template <typename T>
   void addWorkloads(const json& question, const char* list) {
     for (const json& object : listOf(question, list)) {
@@ -143,7 +144,8 @@ class History {
     const auto now = decoded<kubeapi::Node>(node);
     std::vector<Step> chain;
     if (dice_.chance(25)) {
-      // As it was before: unlabelled, untainted, smaller.
+      // Deliver an earlier version of the node first, without labels and taints, and perhaps
+      // smaller.
       json before = node;
       before["metadata"].erase("labels");
       before.erase("spec");
@@ -199,7 +201,8 @@ json refusal(placement::Fit fit, const std::string& plugin,
           {"reasons", reasons}};
 }
 
-// Feasible nodes in the order of their names, as the oracle lists them.
+// Appends the feasible nodes to `feasible` sorted by name, as the oracle lists them. Returns their
+// original positions.
 std::vector<std::size_t> sortedFeasible(const scheduling::PodInspection& found, json& feasible) {
   std::vector<std::pair<std::string, std::size_t>> names;
   for (const auto& node : found.nodes) {
@@ -256,7 +259,8 @@ json asAnswer(const scheduling::PodInspection& found) {
   return answer;
 }
 
-// A pod that was promised room is known to wait; others are asked about out of the blue.
+// A nominated pod is first added to the scheduler, so that its nomination is known. Other pods are
+// inspected without being added.
 scheduling::PodInspection inspected(scheduling::Scheduler& scheduler, const kubeapi::PodPtr& pod) {
   const bool waits = !pod->status.nominated_node.empty();
   if (waits) scheduler.handle(scheduling::PodChange{nullptr, pod});

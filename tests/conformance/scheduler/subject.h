@@ -1,5 +1,5 @@
-// Subject: our own scheduler, asked what the oracle is asked, through the calls that watch events
-// come in by. Not thread safe.
+// Asks Stowage's scheduler the same questions as the oracle that runs kube-scheduler's code. The
+// objects reach the scheduler through its handlers for watch events. Not thread safe.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -8,10 +8,9 @@
 
 namespace stowage::conformance {
 
-// The answer to a question of the oracle in the oracle's form: {"pods": [...]}, decided as by a
-// kube-scheduler of these features and the question's feature gates. Objects come in an
-// order, and some of them first in another state, that `history` decides: what is counted on the
-// way must not matter.
+// Returns Stowage's answer in the oracle's format, {"pods": [...]}. The scheduler emulates a
+// kube-scheduler with these features and the question's feature gates. `history` is a seed for the
+// order of the watch events and for earlier versions of objects. It must not affect the answer.
 nlohmann::json askSubject(const nlohmann::json& question, std::uint64_t history,
                           const kubeapi::SchedulerFeatures& features);
 

@@ -1,4 +1,5 @@
-// Vocabulary: the few names that generated clusters use. Pure.
+// The names, labels and taints that generated clusters use. There are few, so that they often
+// match.
 #pragma once
 
 #include <string>

@@ -92,7 +92,7 @@ void VolumeMaker::addVolume(json& question, const std::string& name) {
   question["persistentVolumes"].push_back(std::move(volume));
 }
 
-// The claim and a volume made for it, as the persistent volume controller leaves them.
+// Creates a volume and binds the claim to it, as the persistent volume controller would.
 void VolumeMaker::bind(json& question, json& claim) {
   const std::string name = "bound-" + std::to_string(bound_++);
   addVolume(question, name);
@@ -156,7 +156,8 @@ json VolumeMaker::capacity(std::size_t number) {
   if (dice_.chance(90)) one["nodeTopology"]["matchLabels"][kZone] = dice_.pick(kZones);
   if (dice_.chance(15)) return one;
   one["capacity"] = dice_.pick(Names{"0", "5Gi", "10Gi", "13Gi", "40Gi", "100Gi"});
-  // Never without `capacity`: kube-scheduler v1.37.3 crashes when it scores such a node.
+  // Set this only together with `capacity`. Otherwise kube-scheduler v1.37.3 crashes when it scores
+  // the node.
   if (dice_.chance(40)) one["maximumVolumeSize"] = dice_.pick(Names{"5Gi", "10Gi", "50Gi"});
   return one;
 }
@@ -173,7 +174,8 @@ void VolumeMaker::addObjects(json& question) {
   classes.push_back(std::move(zonal));
   for (const std::string& driver : kDrivers) {
     if (dice_.chance(30)) continue;
-    // One of them only: of two that a node lacks, upstream names either.
+    // Require only one of the drivers. If a node lacks two, kube-scheduler names either one at
+    // random.
     const bool must_be_there = driver == "disk.example.com" && dice_.chance(50);
     question["csiDrivers"].push_back({{"metadata", meta(driver)},
                                       {"spec",
@@ -272,7 +274,7 @@ void VolumeMaker::use(json& pod) {
   for (std::uint64_t i = dice_.chance(25) ? 2 : 1; i > 0; --i) {
     json volume = json::object();
     if (dice_.chance(75)) {
-      // Twice the same is a documented deviation: seldom.
+      // Rarely use the same claim twice, because the comparison has to skip such pods.
       const std::size_t other = (first + i) % kClaims.size();
       volume["persistentVolumeClaim"]["claimName"] = kClaims[dice_.chance(2) ? first : other];
       if (dice_.chance(10)) volume["persistentVolumeClaim"]["readOnly"] = true;

@@ -1,4 +1,4 @@
-// VolumeMaker: storage classes, volumes, claims, CSI objects, and pods that use them. Not thread
+// Generates storage classes, volumes, claims and CSI objects, and makes pods use them. Not thread
 // safe.
 #pragma once
 
@@ -14,14 +14,15 @@ class VolumeMaker {
  public:
   VolumeMaker(Dice& dice, std::size_t nodes) : dice_(dice), nodes_(nodes) {}
 
-  // Adds the objects to the question, whose pods do not use any yet.
+  // Adds the storage objects to the question, without changing its pods.
   void addObjects(nlohmann::json& question);
-  // Gives the pod volumes of those objects.
+  // Adds random volumes to the pod, most of which use the claims from addObjects().
   void use(nlohmann::json& pod);
 
-  // Adds claims that wait for a pod, and how much their drivers can make in each zone.
+  // Adds unbound WaitForFirstConsumer claims, and the storage capacity of their drivers in each
+  // zone.
   void addCapacities(nlohmann::json& question);
-  // Gives the pod such claims.
+  // Makes the pod use the claims from addCapacities().
   void useNew(nlohmann::json& pod);
 
  private:

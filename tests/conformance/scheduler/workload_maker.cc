@@ -92,7 +92,7 @@ void addWorkloads(Dice& dice, json& question) {
   addControllers(dice, question);
   for (json& pod : question["pods"]) {
     if (dice.chance(50)) addOwner(dice, pod);
-    // Most pods have constraints of their own: these are the ones without.
+    // Default constraints only apply to pods that have no constraints of their own.
     if (dice.chance(40)) pod["spec"].erase("topologySpreadConstraints");
   }
 }

@@ -1,5 +1,5 @@
-// WorkloadMaker: Services and controllers that select generated pods, for spreading by default.
-// Pure.
+// Generates Services and controllers that select the generated pods, to test the default topology
+// spread constraints.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -8,7 +8,7 @@
 
 namespace stowage::conformance {
 
-// Adds them to the question and owners to some of its pods.
+// Adds Services and controllers to the question, and owner references to some of its pods.
 void addWorkloads(Dice& dice, nlohmann::json& question);
 
 }  // namespace stowage::conformance
