@@ -59,14 +59,14 @@ TEST(DeclaredFeatures, AreInferredFromThePod) {
   }
 }
 
-TEST(DeclaredFeatures, RulesOfTheWrongTypeAreAnErrorOfThePod) {
+TEST(DeclaredFeatures, FieldsOfTheWrongTypeMakeThePodUndecodable) {
   Decoder<Pod> decoder;
   EXPECT_FALSE(decoder.object(R"({"spec":{"containers":[{"name":"a","restartPolicyRules":7}]}})")
                    .has_value());
   EXPECT_FALSE(decoder.object(R"({"spec":{"hostUsers":"no"}})").has_value());
 }
 
-TEST(DeclaredFeatures, OfANodeAreReadByNameAndUnknownOnesLeftOut) {
+TEST(DeclaredFeatures, NodeFeaturesAreReadByNameAndUnknownOnesAreIgnored) {
   EXPECT_EQ(declaredFeatures({}), 0U);
   const std::vector<Symbol> names = {"GuaranteedQoSPodCPUResize",
                                      "RestartAllContainersOnContainerExits"};

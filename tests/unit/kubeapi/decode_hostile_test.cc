@@ -1,5 +1,5 @@
-// Hostile input to the decoders: every kind of damage is an error of the object that carries it,
-// named by its field, and of nothing else.
+// Tests the decoders with malformed and oversized input. An error must name the field, and must
+// affect only the object that contains it.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -35,10 +35,10 @@ base::Status statusOf(const std::string& json) {
 
 struct HostileRow {
   std::string json;
-  std::string message;  // part of the error
+  std::string message;  // A substring of the expected error.
 };
 
-TEST(DecodeHostile, AWrongTypeNamesItsField) {
+TEST(DecodeHostile, TypeErrorsNameTheField) {
   const HostileRow rows[] = {
       {podWith(R"("nodeName":7)"), "spec.nodeName: expected a string"},
       {podWith(R"("priority":"high")"), "spec.priority: expected an integer"},
@@ -80,7 +80,7 @@ TEST(DecodeHostile, AWrongTypeNamesItsField) {
   }
 }
 
-TEST(DecodeHostile, DamagedTextIsAnErrorWhereverItStands) {
+TEST(DecodeHostile, MalformedJsonIsAnErrorEvenInUnknownFields) {
   const std::string rows[] = {
       "",
       " ",
@@ -153,7 +153,7 @@ TEST(DecodeHostile, AbsurdQuantitiesSaturateAndDoNotFail) {
   EXPECT_TRUE(findResource(overhead, "n")->isZero());
 }
 
-// A page of `count` pods p0, p1, ... with `bad` in the middle.
+// Returns a list page of `count` pods p0, p1, ... with `bad` inserted in the middle.
 std::string pageWith(const std::string& bad, int count = 4) {
   std::string page = R"({"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"77",)"
                      R"("continue":"next","remainingItemCount":12},"items":[)";
@@ -165,7 +165,7 @@ std::string pageWith(const std::string& bad, int count = 4) {
   return page + "]}";
 }
 
-TEST(DecodeList, OneBadItemCostsThatItemOnly) {
+TEST(DecodeList, ABadItemDoesNotAffectTheOtherItems) {
   const std::string bad_items[] = {
       R"({"metadata":{"name":"bad","namespace":"ns"},"spec":{"priority":"x"}})",
       R"({"metadata":{"name":"bad","namespace":"ns"},"spec":{"overhead":{"cpu":"x"}}})",
@@ -195,7 +195,7 @@ TEST(DecodeList, OneBadItemCostsThatItemOnly) {
   }
 }
 
-TEST(DecodeList, ABadItemWithoutANameIsNamedByItsPlace) {
+TEST(DecodeList, ABadItemWithoutANameIsIdentifiedByItsIndex) {
   Decoder<Pod> decoder;
   for (const std::string& bad : {std::string("{}"), std::string("7"), std::string("null"),
                                  std::string("\"text\""), std::string(R"({"metadata":5})")}) {
@@ -207,7 +207,7 @@ TEST(DecodeList, ABadItemWithoutANameIsNamedByItsPlace) {
   }
 }
 
-TEST(DecodeList, StringsThatLookLikeStructureDoNotMoveTheBorders) {
+TEST(DecodeList, BracketsInsideStringsDoNotSplitItems) {
   Decoder<Pod> decoder;
   const std::string tricky =
       R"({"metadata":{"name":"t","namespace":"ns","labels":{"a":"}],{[\"\\"}},"x":"\\\"}]}"})";
@@ -230,7 +230,7 @@ TEST(DecodeList, EmptyPagesAndUnusualLayoutsAreRead) {
   }
 }
 
-TEST(DecodeList, APageThatIsNoListFailsAsAWhole) {
+TEST(DecodeList, APageThatIsNotAValidListIsAnError) {
   Decoder<Pod> decoder;
   for (const std::string& page :
        {std::string(), std::string("null"), std::string("[]"), std::string("{}"),
@@ -282,7 +282,7 @@ TEST(DecodeEvent, BookmarksCarryTheResourceVersionAndTheEndOfTheInitialList) {
   EXPECT_TRUE(end->initial_events_end);
 }
 
-TEST(DecodeEvent, ErrorsAndUnknownTypesAreHandedOn) {
+TEST(DecodeEvent, ErrorEventsAndUnknownTypesAreReturnedToTheCaller) {
   Decoder<Pod> decoder;
   auto error = decoder.event(R"({"type":"ERROR","object":{"kind":"Status","code":410}})");
   ASSERT_TRUE(error.has_value());
@@ -321,7 +321,7 @@ TEST(DecodeEvent, ADamagedEnvelopeFails) {
   EXPECT_FALSE(missing->object_error.ok());
 }
 
-TEST(Decoder, IsGoodForMoreObjectsAfterAnError) {
+TEST(Decoder, CanBeReusedAfterAnError) {
   Decoder<Pod> decoder;
   EXPECT_FALSE(decoder.object("{\"metadata\":" + nested(5000)).has_value());
   EXPECT_TRUE(decoder.object(podWith("")).has_value());

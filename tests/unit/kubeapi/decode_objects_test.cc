@@ -1,4 +1,5 @@
-// Node, Namespace, Lease, Event, PodDisruptionBudget, PodGroup and Status, field by field.
+// Tests the decoding of Node, Namespace, Lease, Event, workloads, PodDisruptionBudget, PodGroup and
+// Status.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -19,7 +20,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::SizeIs;
 
-TEST(DecodeNode, KeepsWhatSchedulingReads) {
+TEST(DecodeNode, KeepsTheFieldsThatSchedulingNeeds) {
   const NodePtr node = decode<Node>(R"({"metadata":{"name":"n1"},
     "spec":{"unschedulable":true,"taints":[{"key":"k","value":"v","effect":"NoExecute",
             "timeAdded":"2026-11-21T03:04:05Z"},{"key":"x","effect":"Future"}]},
@@ -77,7 +78,7 @@ TEST(Lease, ReadsBackWhatItWrites) {
   EXPECT_EQ(parsed["spec"]["renewTime"], "2026-11-21T03:05:00.000000Z");
 }
 
-TEST(Lease, WhatOthersHaveWrittenIsKept) {
+TEST(Lease, EncodingPreservesFieldsThatOtherClientsWrote) {
   using nlohmann::json;
   const json before = json::parse(R"({"apiVersion":"coordination.k8s.io/v1","kind":"Lease",
     "metadata":{"name":"l","namespace":"n","uid":"u","resourceVersion":"7","labels":{"a":"b"},
@@ -88,12 +89,13 @@ TEST(Lease, WhatOthersHaveWrittenIsKept) {
       "strategy":"OldestEmulationVersion","preferredHolder":null}})");
   json after = json::parse(encodeLease(*decode<Lease>(before.dump())));
   json want = before;
-  want["metadata"].erase("managedFields");  // the API server keeps what is left out
+  // The API server keeps managedFields if an update omits it.
+  want["metadata"].erase("managedFields");
   want["spec"].erase("preferredHolder");
   EXPECT_EQ(after, want);
 }
 
-TEST(Lease, AReleasedLeaseStillNamesItsEmptyHolder) {
+TEST(Lease, AReleasedLeaseIsEncodedWithAnEmptyHolderIdentity) {
   Lease lease;
   lease.meta.name = "l";
   const auto parsed = nlohmann::json::parse(encodeLease(lease));
@@ -102,7 +104,7 @@ TEST(Lease, AReleasedLeaseStillNamesItsEmptyHolder) {
   EXPECT_FALSE(parsed["metadata"].contains("resourceVersion"));
 }
 
-TEST(DecodeEventObject, OfTheNewKindWithASeries) {
+TEST(DecodeEventObject, ReadsAnEventWithASeries) {
   const EventPtr event = decode<Event>(R"({"metadata":{"name":"a.1","namespace":"ns"},
     "eventTime":"2026-11-21T03:04:05.000007Z","type":"Warning","reason":"FailedScheduling",
     "action":"Scheduling","note":"0/1 nodes are available","reportingController":"c",
@@ -118,7 +120,7 @@ TEST(DecodeEventObject, OfTheNewKindWithASeries) {
   EXPECT_EQ(event->reporting_instance, "c-host");
 }
 
-TEST(DecodeEventObject, OfTheOldKind) {
+TEST(DecodeEventObject, ReadsTheDeprecatedCountAndTimestamps) {
   const EventPtr event = decode<Event>(R"({"metadata":{"name":"a"},"eventTime":null,
     "deprecatedCount":9,"deprecatedFirstTimestamp":"2026-11-21T03:04:05Z",
     "deprecatedLastTimestamp":"2026-11-21T03:05:00Z"})");
@@ -129,7 +131,7 @@ TEST(DecodeEventObject, OfTheOldKind) {
   EXPECT_EQ(decode<Event>(R"({"metadata":{"name":"a"}})")->count, 1);
 }
 
-TEST(DecodeWorkloads, Selectors) {
+TEST(DecodeWorkloads, ReadsTheSelectorsOfServicesAndControllers) {
   const auto service = decode<Service>(
       R"({"metadata":{"namespace":"ns","name":"s"},"spec":{"selector":{"b":"2","a":"1"},"ports":[]}})");
   ASSERT_TRUE(service->selector.has_value());
@@ -149,7 +151,7 @@ TEST(DecodeWorkloads, Selectors) {
                    ->selector.has_value());
 }
 
-TEST(DecodeBudget, SelectorAndStatus) {
+TEST(DecodeBudget, ReadsTheSelectorAndTheStatus) {
   const PodDisruptionBudgetPtr budget = decode<PodDisruptionBudget>(R"({"metadata":{"name":"b"},
     "spec":{"minAvailable":"50%","selector":{"matchLabels":{"a":"b"}}},
     "status":{"disruptionsAllowed":2,"currentHealthy":5,"desiredHealthy":3,"expectedPods":5,
@@ -168,7 +170,7 @@ TEST(DecodeBudget, SelectorAndStatus) {
   EXPECT_EQ(findDisrupted(*budget, Symbol("q")), nullptr);
 }
 
-TEST(DecodeDisruptionBudget, OnlyAnIntegerIsKnownOfMinAvailable) {
+TEST(DecodeDisruptionBudget, MinAvailableIsKeptOnlyIfItIsAnInteger) {
   const auto with = [](const std::string& spec) {
     return decode<PodDisruptionBudget>(R"({"metadata":{"name":"b"},"spec":{)" + spec + "}}");
   };
@@ -180,7 +182,7 @@ TEST(DecodeDisruptionBudget, OnlyAnIntegerIsKnownOfMinAvailable) {
   EXPECT_EQ(with(R"("minAvailable":null)")->min_available, std::nullopt);
 }
 
-TEST(DecodePodGroup, EachPolicy) {
+TEST(DecodePodGroup, ReadsGangBasicAndUnknownPolicies) {
   const PodGroupPtr gang = decode<PodGroup>(R"({"metadata":{"name":"g"},"spec":{
     "podGroupTemplateRef":{"workload":{"workloadName":"w","podGroupTemplateName":"t"}},
     "schedulingPolicy":{"gang":{"minCount":4}},"disruptionMode":"PodGroup",
@@ -207,7 +209,7 @@ TEST(DecodePodGroup, EachPolicy) {
       PodGroup::Policy::kUnknown);
 }
 
-TEST(DecodePodGroup, FieldsOfV1beta1) {
+TEST(DecodePodGroup, ReadsTheFieldsOfV1beta1) {
   const PodGroupPtr group = decode<PodGroup>(R"({"metadata":{"name":"g"},"spec":{
     "workloadRef":{"workloadName":"w","templateName":"t"},"disruptionMode":{"all":{}},
     "parentCompositePodGroupName":"p","preemptionPolicy":"Never"}})");
@@ -220,7 +222,7 @@ TEST(DecodePodGroup, FieldsOfV1beta1) {
                    ->disrupted_as_a_whole);
 }
 
-TEST(DecodePodGroup, OfSchedulerPluginsWithAmountsAsNumbersOrTexts) {
+TEST(DecodePodGroup, ReadsACoschedulingGroupWithQuantitiesAsNumbersOrStrings) {
   const auto group = decode<CoschedulingPodGroup>(R"({"metadata":{"name":"g"},
     "spec":{"minMember":3,"minResources":{"cpu":2,"memory":"1Gi"}}})");
   EXPECT_EQ(group->policy, PodGroup::Policy::kGang);
@@ -230,7 +232,7 @@ TEST(DecodePodGroup, OfSchedulerPluginsWithAmountsAsNumbersOrTexts) {
   EXPECT_EQ(amounts, "2 1Gi ");
 }
 
-TEST(DecodePodGroup, OfVolcano) {
+TEST(DecodePodGroup, ReadsAVolcanoGroup) {
   const auto with = [](const std::string& spec) {
     return decode<VolcanoPodGroup>(
         R"({"metadata":{"name":"g"},"status":{"phase":"Pending"},"spec":{)" + spec + "}}");
@@ -245,7 +247,7 @@ TEST(DecodePodGroup, OfVolcano) {
   EXPECT_FALSE(with(R"("networkTopology":null)")->hard_network_topology);
 }
 
-TEST(DecodeStatus, ReadsWhatAnErrorAnswerCarries) {
+TEST(DecodeStatus, ReadsTheCodeReasonMessageAndDetails) {
   const ApiStatus status = decodeStatus(R"({"kind":"Status","status":"Failure","message":"no",
     "reason":"Conflict","code":409,"details":{"retryAfterSeconds":3,
     "causes":[{"reason":"FieldValueInvalid","field":"x"},{"message":"m"}]}})",
@@ -257,7 +259,7 @@ TEST(DecodeStatus, ReadsWhatAnErrorAnswerCarries) {
   EXPECT_THAT(status.causes, ElementsAre("FieldValueInvalid"));
 }
 
-TEST(DecodeStatus, TextThatIsNoStatusBecomesTheMessage) {
+TEST(DecodeStatus, ABodyThatIsNotAStatusBecomesTheMessage) {
   for (const std::string& body :
        {std::string("404 page not found"), std::string(R"({"kind":"Pod","code":7})"),
         std::string(R"({"kind":"Status","code":"x"})"), std::string("[1,2]"), std::string("{")}) {

@@ -1,4 +1,4 @@
-// What an operator reads of the objects that it owns: pods, revisions, Services.
+// Tests the decoding of the objects that the operator owns: pods, ControllerRevisions and Services.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -16,7 +16,7 @@ namespace {
 using std::chrono::seconds;
 using ::testing::ElementsAre;
 
-TEST(DecodeMemberPod, EachField) {
+TEST(DecodeMemberPod, ReadsAllFieldsThatTheOperatorUses) {
   const auto pod = decode<MemberPod>(R"({"metadata":{"name":"db-0-1","namespace":"a","uid":"u",
     "annotations":{"stowage.dev/operation":"{}","other":"x"}},
     "spec":{"nodeName":"n","containers":[{"name":"c","image":"i:1",
@@ -84,14 +84,14 @@ MemberPod running(const char* ready, std::optional<WallTime> since) {
   return pod;
 }
 
-TEST(MemberPod, ReadyIsRunningWithTheCondition) {
+TEST(MemberPod, IsReadyOnlyIfRunningWithATrueReadyCondition) {
   EXPECT_TRUE(isReady(running("True", {})));
   EXPECT_FALSE(isReady(running("False", {})));
   EXPECT_FALSE(isReady(running("Unknown", {})));
   MemberPod pod = running("True", {});
   pod.conditions.clear();
   EXPECT_FALSE(isReady(pod));
-  // The condition stays as it was when a pod fails.
+  // A pod that has failed can still have its old Ready condition.
   pod = running("True", {});
   pod.phase = "Failed";
   EXPECT_FALSE(isReady(pod));
@@ -102,7 +102,7 @@ TEST(MemberPod, ReadyIsRunningWithTheCondition) {
   EXPECT_FALSE(isTerminal(pod));
 }
 
-TEST(MemberPod, AvailableIsReadyForLongEnough) {
+TEST(MemberPod, IsAvailableOnceReadyForMinReadySeconds) {
   const WallTime now{seconds(1'000'000)};
   EXPECT_TRUE(isAvailable(running("True", now - seconds(30)), 30, now));
   EXPECT_FALSE(isAvailable(running("True", now - seconds(29)), 30, now));
@@ -126,7 +126,7 @@ TEST(DecodeControllerRevision, DataIsKeptAsItIs) {
             "revision: expected an integer");
 }
 
-TEST(DecodeControllerRevision, DataHasALimit) {
+TEST(DecodeControllerRevision, DataAboveTheSizeLimitIsRefused) {
   const std::string big(group::RawJson::kMaxBytes, 'x');
   EXPECT_EQ(errorOf<ControllerRevision>(R"({"metadata":{"name":"r"},"data":{"a":")" + big + "\"}}"),
             "data: larger than 512 KiB");

@@ -1,4 +1,4 @@
-// What of a Pod's JSON reaches the value, field by field.
+// Tests which fields of a Pod the decoder keeps.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -19,7 +19,7 @@ PodPtr decodePod(std::string_view json) {
   return pod ? *pod : std::make_shared<Pod>();
 }
 
-TEST(DecodePod, MetadataKeepsWhatIsReadAndDropsTheRest) {
+TEST(DecodePod, KeepsOnlyTheMetadataThatStowageUses) {
   const PodPtr pod = decodePod(R"({"metadata":{
     "name":"web-1","namespace":"shop","uid":"u-1","resourceVersion":"42","generation":3,
     "creationTimestamp":"2026-11-21T03:04:05Z","deletionTimestamp":"2026-11-21T03:05:05Z",
@@ -45,7 +45,7 @@ TEST(DecodePod, MetadataKeepsWhatIsReadAndDropsTheRest) {
   EXPECT_THAT(meta.finalizers, ElementsAre(Symbol("a/b")));
 }
 
-TEST(DecodePod, ScalarsOfTheSpec) {
+TEST(DecodePod, ReadsTheSimpleFieldsOfTheSpec) {
   const PodPtr pod = decodePod(R"({"metadata":{"name":"a"},"spec":{
     "nodeName":"n1","schedulerName":"stowage-scheduler","priority":-7,
     "preemptionPolicy":"Never","hostNetwork":true,"nodeSelector":{"disk":"ssd"},
@@ -69,7 +69,7 @@ TEST(DecodePod, ScalarsOfTheSpec) {
   EXPECT_EQ(spec.pod_requests->front().second.value(), std::int64_t{1} << 30);
 }
 
-TEST(DecodePod, TheHooksOfARunnerAndTheOwnerOfNodeName) {
+TEST(DecodePod, DetectsActionsRunnerHooksAndPodsCreatedWithANodeName) {
   const PodPtr pod = decodePod(R"({"metadata":{"name":"a","managedFields":[
       {"fieldsV1":{"f:status":{}}},{"fieldsV1":{"f:spec":{"f:nodeName":{}}}}]},
     "spec":{"nodeName":"n","containers":[{"env":null},{"env":[1,{"name":"PATH"}]},
@@ -82,7 +82,7 @@ TEST(DecodePod, TheHooksOfARunnerAndTheOwnerOfNodeName) {
       std::nullopt);
 }
 
-TEST(DecodePod, TimesToStartAndToStop) {
+TEST(DecodePod, ReadsTheStartupProbeDurationAndTheGracePeriod) {
   const PodPtr pod = decodePod(R"({"metadata":{"name":"a"},"spec":{
     "terminationGracePeriodSeconds":5,"containers":[{"startupProbe":null},{"startupProbe":{}},
       {"startupProbe":{"initialDelaySeconds":7,"periodSeconds":5,"failureThreshold":60}},
@@ -93,7 +93,7 @@ TEST(DecodePod, TimesToStartAndToStop) {
   EXPECT_THAT(seconds, ElementsAre(0, 30, 307, INT32_MAX));
 }
 
-TEST(DecodePod, ContainersWithRequestsPortsAndSidecars) {
+TEST(DecodePod, ReadsContainerRequestsPortsAndSidecars) {
   const PodPtr pod = decodePod(R"({"metadata":{"name":"a"},"spec":{
     "containers":[{"name":"main","image":"nginx:1","env":[{"name":"X","value":"Y"}],
       "resources":{"requests":{"memory":"64Mi","cpu":"100m"},"limits":{"cpu":"1"},
@@ -120,7 +120,7 @@ TEST(DecodePod, ContainersWithRequestsPortsAndSidecars) {
   EXPECT_TRUE(pod->spec.init_containers[1].restart_always);
 }
 
-TEST(DecodePod, StatusKeepsTheConditionsThatAreRead) {
+TEST(DecodePod, KeepsOnlyTheStatusFieldsAndConditionsThatStowageUses) {
   const PodPtr pod = decodePod(R"({"metadata":{"name":"a"},"status":{"phase":"Running",
     "nominatedNodeName":"n2","startTime":"2026-11-21T03:04:05Z",
     "conditions":[{"type":"Initialized","status":"True"},
@@ -146,7 +146,7 @@ TEST(DecodePod, StatusKeepsTheConditionsThatAreRead) {
   EXPECT_EQ(status.pod_allocated_resources->front().second.value(), 5);
 }
 
-TEST(DecodePod, AffinityOfAllKinds) {
+TEST(DecodePod, ReadsNodeAffinityPodAffinityAndAntiAffinity) {
   const PodPtr pod = decodePod(R"({"metadata":{"name":"a"},"spec":{"affinity":{
     "nodeAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":{"nodeSelectorTerms":[
         {"matchExpressions":[{"key":"zone","operator":"In","values":["a","b"]}],
@@ -179,7 +179,7 @@ TEST(DecodePod, AffinityOfAllKinds) {
   EXPECT_FALSE(affinity.pod_anti_affinity.preferred[0].term.label_selector.has_value());
 }
 
-TEST(DecodePod, TolerationsAndSpreading) {
+TEST(DecodePod, ReadsTolerationsAndTopologySpreadConstraints) {
   const PodPtr pod = decodePod(R"({"metadata":{"name":"a"},"spec":{
     "tolerations":[{"operator":"Exists"},{"key":"k","value":"v","effect":"NoExecute",
       "tolerationSeconds":30},{"key":"n","operator":"Gt","value":"5"}],
@@ -204,7 +204,7 @@ TEST(DecodePod, TolerationsAndSpreading) {
   EXPECT_FALSE(pod->spec.spread[1].label_selector.has_value());
 }
 
-TEST(DecodePod, VolumesThatMatterToPlacement) {
+TEST(DecodePod, KeepsOnlyVolumesThatAffectScheduling) {
   const PodPtr pod = decodePod(R"({"metadata":{"name":"a"},"spec":{"volumes":[
     {"name":"cfg","configMap":{"name":"x"}},{"name":"tmp","emptyDir":{}},
     {"name":"data","persistentVolumeClaim":{"claimName":"c1","readOnly":true}},
@@ -240,7 +240,7 @@ TEST(DecodePod, VolumesThatMatterToPlacement) {
   EXPECT_EQ(volumes[10].kind, Kind::kPortworx);
 }
 
-TEST(DecodePod, NullsAreAbsentFields) {
+TEST(DecodePod, TreatsNullAsAnAbsentField) {
   const PodPtr pod = decodePod(R"({"metadata":{"name":"a","labels":null,"creationTimestamp":null,
     "ownerReferences":null},"spec":{"containers":[{"name":"c","resources":null,"ports":null}],
     "affinity":null,"nodeSelector":null,"priority":null,"tolerations":null,"overhead":null},
@@ -251,7 +251,7 @@ TEST(DecodePod, NullsAreAbsentFields) {
   EXPECT_EQ(pod->spec.priority, 0);
 }
 
-TEST(DecodePod, OfDuplicateKeysTheLastOneWins) {
+TEST(DecodePod, TheLastValueOfADuplicateKeyWins) {
   const PodPtr pod = decodePod(
       R"({"metadata":{"name":"a","name":"b","labels":{"x":"1","x":"2"}},
           "spec":{"priority":1,"priority":2,"overhead":{"cpu":"1","cpu":"2"}}})");

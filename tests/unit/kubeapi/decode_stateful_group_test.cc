@@ -15,10 +15,10 @@ std::string groupWith(const std::string& fields) {
          (fields.empty() ? "" : ",") + fields + "}}";
 }
 
-// What is said of a spec that cannot be read; the object is there all the same.
+// Returns the error that is recorded for an invalid spec. The object itself still decodes.
 std::string troubleOf(const std::string& json) { return decode<StatefulGroup>(json)->unreadable; }
 
-TEST(DecodeStatefulGroup, DefaultsStandWithoutAServerThatSetsThem) {
+TEST(DecodeStatefulGroup, AppliesDefaultsForMissingFields) {
   const auto group = decode<StatefulGroup>(groupWith(""));
   EXPECT_EQ(group->spec.shards, 1);
   EXPECT_EQ(group->spec.replicas, 3);
@@ -35,7 +35,7 @@ TEST(DecodeStatefulGroup, TemplateIsKeptAsItIs) {
             R"({"spec":{"containers":[{"name":"c","x":1.5,"y":null}]}})");
 }
 
-TEST(DecodeStatefulGroup, ClaimTemplatesTellTheirSize) {
+TEST(DecodeStatefulGroup, ReadsTheSizeClassAndLabelsOfClaimTemplates) {
   const auto group = decode<StatefulGroup>(groupWith(
       R"("volumeClaimTemplates":[{"name":"data","metadata":{"labels":{"a":"b"}},"spec":{"accessModes":["ReadWriteOnce"],)"
       R"("volumeAttributesClassName":"fast","resources":{"requests":{"storage":"10Gi"}}}}])"));
@@ -48,7 +48,7 @@ TEST(DecodeStatefulGroup, ClaimTemplatesTellTheirSize) {
   EXPECT_THAT(claim.spec.text, HasSubstr("ReadWriteOnce"));
 }
 
-TEST(DecodeStatefulGroup, NumbersOrTextsAreBoth) {
+TEST(DecodeStatefulGroup, IntOrStringFieldsAcceptBothForms) {
   const auto group = decode<StatefulGroup>(groupWith(
       R"("updateStrategy":{"rollingUpdate":{"maxUnavailableShards":"25%"}},)"
       R"("services":{"ports":[{"name":"a","port":1,"targetPort":8080},{"name":"b","port":2}]})"));
@@ -73,8 +73,8 @@ TEST(DecodeStatefulGroup, ErrorsNameTheField) {
             "spec.template: expected an object");
 }
 
-// By a newer operator, say, that was rolled back.
-TEST(DecodeStatefulGroup, AStatusThatCannotBeReadIsMadeAnew) {
+// A newer operator may have written such a status before it was rolled back.
+TEST(DecodeStatefulGroup, AnUnreadableStatusIsTreatedAsEmpty) {
   std::string json = groupWith("");
   json.insert(json.size() - 1, R"(,"status":{"currentRevision":"db-1","shards":"many"})");
   const auto group = decode<StatefulGroup>(json);
@@ -82,7 +82,7 @@ TEST(DecodeStatefulGroup, AStatusThatCannotBeReadIsMadeAnew) {
   EXPECT_TRUE(group->status.current_revision.empty());
 }
 
-TEST(DecodeStatefulGroup, WhatIsTooMuchIsAnErrorOfThatObject) {
+TEST(DecodeStatefulGroup, ExceedingASizeLimitAffectsOnlyThatObject) {
   std::string many = R"("offlineReplicas":[)";
   for (int i = 0; i < 65; ++i) many += (i == 0 ? "" : ",") + ("\"0/" + std::to_string(i) + "\"");
   EXPECT_EQ(troubleOf(groupWith(many + "]")), "spec.offlineReplicas: more than 64 entries");
@@ -105,7 +105,7 @@ TEST(DecodeStatefulGroup, WhatIsTooMuchIsAnErrorOfThatObject) {
   EXPECT_EQ(list->bad.size(), 1U);
 }
 
-TEST(EncodeStatefulGroup, StatusUpdateCarriesTheVersionAndZeros) {
+TEST(EncodeStatefulGroup, StatusUpdateIncludesTheResourceVersionAndZeroCounts) {
   const auto group = decode<StatefulGroup>(groupWith(""));
   const std::string body = encodeStatusUpdate(*group, group::Status{});
   EXPECT_THAT(body, HasSubstr(R"("name":"db","namespace":"a","uid":"u","resourceVersion":"7")"));

@@ -1,4 +1,4 @@
-// Storage objects, field by field.
+// Tests the decoding of volumes, claims, storage classes and CSI objects.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -13,7 +13,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::SizeIs;
 
-TEST(DecodePersistentVolume, EverythingThatBindingReads) {
+TEST(DecodePersistentVolume, ReadsTheFieldsThatVolumeBindingNeeds) {
   const PersistentVolumePtr volume = decode<PersistentVolume>(R"({"metadata":{"name":"pv",
       "annotations":{"pv.kubernetes.io/bound-by-controller":"yes"}},
     "spec":{"capacity":{"storage":"10Gi"},"accessModes":["ReadWriteOnce","ReadOnlyMany"],
@@ -36,7 +36,7 @@ TEST(DecodePersistentVolume, EverythingThatBindingReads) {
   EXPECT_NE(volume->meta.annotations.find(kBoundByController), nullptr);
 }
 
-TEST(DecodePersistentVolume, InTreeSources) {
+TEST(DecodePersistentVolume, ReadsInTreeVolumeSources) {
   struct Row {
     const char* spec;
     VolumeSource source;
@@ -58,7 +58,7 @@ TEST(DecodePersistentVolume, InTreeSources) {
   }
 }
 
-TEST(DecodeClaim, HowFarAnExpansionIs) {
+TEST(DecodeClaim, ReadsTheProgressOfAnExpansion) {
   const auto claim = decode<PersistentVolumeClaim>(R"({"metadata":{"name":"c"},
     "spec":{"resources":{"requests":{"storage":"2Gi"}}},
     "status":{"phase":"Bound","capacity":{"storage":"1Gi","other":"1"},
@@ -77,7 +77,7 @@ TEST(DecodeClaim, HowFarAnExpansionIs) {
   EXPECT_EQ(decode<PersistentVolumeClaim>(R"({"metadata":{"name":"c"}})")->capacity, std::nullopt);
 }
 
-TEST(DecodeClaim, AbsentAndEmptyClassDiffer) {
+TEST(DecodeClaim, DistinguishesAnAbsentStorageClassFromAnEmptyOne) {
   const PersistentVolumeClaimPtr claim = decode<PersistentVolumeClaim>(R"({"metadata":{"name":"c",
       "annotations":{"pv.kubernetes.io/bind-completed":"yes",
                      "volume.kubernetes.io/selected-node":"n1","other":"x"}},
@@ -102,7 +102,7 @@ TEST(DecodeClaim, AbsentAndEmptyClassDiffer) {
   EXPECT_FALSE(plain->has_data_source);
 }
 
-TEST(DecodeStorageClass, BindingModeAndTopologies) {
+TEST(DecodeStorageClass, ReadsTheBindingModeAndAllowedTopologies) {
   const StorageClassPtr storage_class = decode<StorageClass>(R"({"metadata":{"name":"fast"},
     "provisioner":"ebs.csi.aws.com","volumeBindingMode":"WaitForFirstConsumer",
     "allowedTopologies":[{"matchLabelExpressions":[{"key":"zone","values":["a","b"]}]}]})");
@@ -115,7 +115,7 @@ TEST(DecodeStorageClass, BindingModeAndTopologies) {
                    ->wait_for_first_consumer);
 }
 
-TEST(DecodeCsi, NodeDriverAndCapacity) {
+TEST(DecodeCsi, ReadsCsiNodeCsiDriverAndCsiStorageCapacity) {
   const CsiNodePtr node = decode<CsiNode>(R"({"metadata":{"name":"n1",
       "annotations":{"storage.alpha.kubernetes.io/migrated-plugins":"kubernetes.io/aws-ebs"}},
     "spec":{"drivers":[{"name":"d","nodeID":"i","topologyKeys":["zone"],
@@ -143,7 +143,7 @@ TEST(DecodeCsi, NodeDriverAndCapacity) {
   EXPECT_FALSE(none->capacity.has_value());
 }
 
-TEST(DecodeVolumeAttachment, OfAVolumeAndOfAnInlineSource) {
+TEST(DecodeVolumeAttachment, ReadsPersistentVolumeAndInlineSources) {
   const VolumeAttachmentPtr attachment = decode<VolumeAttachment>(R"({"metadata":{"name":"a"},
     "spec":{"attacher":"d","nodeName":"n1","source":{"persistentVolumeName":"pv"}},
     "status":{"attached":true}})");
@@ -158,7 +158,8 @@ TEST(DecodeVolumeAttachment, OfAVolumeAndOfAnInlineSource) {
   EXPECT_EQ(*inlined->inline_source, (VolumeSource{"csi", "d", "h", false}));
 }
 
-// Hostile values in the field classes that only these types have.
+// Covers the kinds of fields that only storage objects have. decode_hostile_test.cc covers the
+// others.
 TEST(DecodeStorage, WrongTypesAreErrorsThatNameTheirField) {
   Decoder<PersistentVolume> volumes;
   for (const char* json : {R"({"metadata":{"name":"a"},"spec":{"capacity":{"storage":"x"}}})",

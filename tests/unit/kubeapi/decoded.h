@@ -1,4 +1,4 @@
-// What tests decode: one object of one type from its text.
+// Test helpers that decode one object from JSON.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@
 
 namespace stowage::kubeapi {
 
-// Fails the test when the text is refused.
+// Returns the decoded object. Fails the test if the JSON is refused.
 template <typename T>
 std::shared_ptr<const T> decode(std::string_view json) {
   Decoder<T> decoder;
@@ -20,7 +20,7 @@ std::shared_ptr<const T> decode(std::string_view json) {
   return object ? *object : std::make_shared<const T>();
 }
 
-// What is said of a text that is refused; fails the test when it is not.
+// Returns the decoder's error message. Fails the test if the JSON is accepted.
 template <typename T>
 std::string errorOf(std::string_view json) {
   Decoder<T> decoder;

@@ -1,4 +1,4 @@
-// Answers of extenders, as they are and as they should not be.
+// Tests the parsing of valid and malformed responses from scheduler extenders.
 #include "kubeapi/extender.h"
 
 #include <gmock/gmock.h>
@@ -12,7 +12,7 @@ using ::testing::IsEmpty;
 using ::testing::Pair;
 using ::testing::SizeIs;
 
-TEST(ExtenderAnswers, FilterResultByNameInAnyCase) {
+TEST(ExtenderAnswers, FilterResultFieldsAreCaseInsensitive) {
   const auto result = parseExtenderFilterResult(
       R"({"nodenames":["a","b"],"FailedNodes":{"c":"full"},"failedAndUnresolvableNodes":{"d":"no"},
           "Error":"","Extra":{"x":[1]}})");
@@ -23,7 +23,7 @@ TEST(ExtenderAnswers, FilterResultByNameInAnyCase) {
   EXPECT_THAT(result->failed_unresolvable, ElementsAre(Pair("d", "no")));
 }
 
-TEST(ExtenderAnswers, FilterResultWithNodeObjects) {
+TEST(ExtenderAnswers, FilterResultMayContainNodeObjects) {
   const auto result = parseExtenderFilterResult(
       R"({"Nodes":{"metadata":{},"items":[{"metadata":{"name":"a","labels":{"x":"y"}}}]},
           "NodeNames":null,"FailedNodes":null})");
@@ -37,7 +37,7 @@ TEST(ExtenderAnswers, AbsentAndEmptyListsAreNotTheSame) {
   EXPECT_THAT(*parseExtenderFilterResult(R"({"NodeNames":[]})")->node_names, IsEmpty());
 }
 
-TEST(ExtenderAnswers, Scores) {
+TEST(ExtenderAnswers, ScoresAreParsedAndDefaultToZero) {
   const auto scores =
       parseExtenderScores(R"([{"Host":"a","Score":10},{"host":"b","score":-3},{"Host":"c"}])");
   ASSERT_TRUE(scores.has_value());
@@ -49,7 +49,7 @@ TEST(ExtenderAnswers, Scores) {
   EXPECT_THAT(*parseExtenderScores("null"), IsEmpty());
 }
 
-TEST(ExtenderAnswers, Victims) {
+TEST(ExtenderAnswers, PreemptionVictimsAreParsedForEachNode) {
   const auto nodes = parseExtenderVictims(
       R"({"NodeNameToMetaVictims":{"a":{"Pods":[{"UID":"u1"},{"uid":"u2"}],"NumPDBViolations":1},
           "b":null}})");
@@ -61,12 +61,12 @@ TEST(ExtenderAnswers, Victims) {
   EXPECT_THAT((*nodes)[1].pods, IsEmpty());
 }
 
-TEST(ExtenderAnswers, BindingResult) {
+TEST(ExtenderAnswers, BindingResultReturnsTheExtendersError) {
   EXPECT_EQ(*parseExtenderBindingResult("{}"), "");
   EXPECT_EQ(*parseExtenderBindingResult(R"({"Error":"no device"})"), "no device");
 }
 
-TEST(ExtenderAnswers, HostileOnesAreErrors) {
+TEST(ExtenderAnswers, MalformedResponsesAreErrors) {
   std::string deep(5000, '[');
   const std::string bad[] = {
       "",

@@ -1,4 +1,4 @@
-// What gangs read of Jobs and ResourceQuotas.
+// Tests the decoding of the Job and ResourceQuota fields that gang scheduling uses.
 #include <gtest/gtest.h>
 
 #include "kubeapi/decode.h"
@@ -20,7 +20,7 @@ TEST(GangObjects, AJobCountsItsFailedIndexes) {
   EXPECT_EQ(count("5-3,x,2"), 1);
 }
 
-TEST(GangObjects, AQuotaHasItsAmountsAndKnowsItsScope) {
+TEST(GangObjects, AQuotaKeepsItsAmountsAndWhetherItIsScoped) {
   const auto read = [](const std::string& more) {
     return Decoder<ResourceQuota>()
         .object(

@@ -42,8 +42,9 @@ TEST(Hooks, RequestsNameThePeersAndTheLeader) {
   }
 }
 
-// A member whose pod is gone leaves by the word of another.
-TEST(Hooks, APodThatIsGoneHasNoUid) {
+// If a member's pod no longer exists, the operator sends the leave request for it to another
+// member.
+TEST(Hooks, ARequestMayOmitThePodUid) {
   const auto request = decodeRequest(encodeRequest({"u1/Replace", "db-0-1", ""}));
   ASSERT_TRUE(request.has_value()) << request.error().message();
   EXPECT_EQ(request->pod, "db-0-1");
@@ -58,7 +59,7 @@ TEST(Hooks, RequestsNeedAnIdAndAPod) {
   EXPECT_FALSE(decodeRequest(std::string(kMaxAnswer + 1, ' ')).has_value());
 }
 
-TEST(Hooks, StatusesAreVerdicts) {
+TEST(Hooks, HttpStatusesMapToVerdicts) {
   EXPECT_EQ(verdictOf(200), Verdict::kDone);
   EXPECT_EQ(verdictOf(202), Verdict::kWorking);
   EXPECT_EQ(verdictOf(409), Verdict::kRefused);
@@ -67,7 +68,7 @@ TEST(Hooks, StatusesAreVerdicts) {
   }
 }
 
-TEST(Hooks, RolesAreReadAndHostileOnesRefused) {
+TEST(Hooks, ValidRolesAreDecodedAndMalformedOnesAreRefused) {
   const auto role = decodeRole(R"({"role":"leader","term":7,"more":[1]})");
   ASSERT_TRUE(role.has_value());
   EXPECT_EQ(role->role, "leader");
@@ -79,7 +80,7 @@ TEST(Hooks, RolesAreReadAndHostileOnesRefused) {
   }
 }
 
-TEST(Hooks, AServiceAccountIsNamespaceAndName) {
+TEST(Hooks, AServiceAccountIsParsedAsNamespaceColonName) {
   const auto account = parseServiceAccount("a:b");
   ASSERT_TRUE(account.has_value());
   EXPECT_EQ(account->ns + "/" + account->name, "a/b");

@@ -1,4 +1,5 @@
-// Borders of JSON values, with the traps of working on 64 bytes at a time.
+// Tests that JsonScan finds where JSON values begin and end, also across the 64-byte blocks that it
+// processes.
 #include "kubeapi/json_scan.h"
 
 #include <gmock/gmock.h>
@@ -43,7 +44,7 @@ TEST(JsonScan, WalksObjectsAndArrays) {
   EXPECT_FALSE(scan.next());
 }
 
-TEST(JsonScan, EntersAValueAndGoesOnBehindIt) {
+TEST(JsonScan, ContinuesAfterLeavingANestedValue) {
   JsonScan scan(R"({"skipped":[1],"items":[{"a":1},{"b":2}],"after":3})");
   ASSERT_TRUE(scan.next());
   ASSERT_TRUE(scan.next());
@@ -61,7 +62,7 @@ TEST(JsonScan, EntersAValueAndGoesOnBehindIt) {
   EXPECT_TRUE(scan.ok());
 }
 
-TEST(JsonScan, ABreakInsideFailsOutside) {
+TEST(JsonScan, AnErrorInANestedValueFailsTheOuterScan) {
   JsonScan scan(R"({"items":[{"a":1},)");
   ASSERT_TRUE(scan.next());
   JsonScan inner = scan.enter();
@@ -72,7 +73,7 @@ TEST(JsonScan, ABreakInsideFailsOutside) {
   EXPECT_FALSE(scan.ok());
 }
 
-TEST(JsonScan, RefusesWhatHasNoBorders) {
+TEST(JsonScan, RefusesTextThatIsNotAWellFormedObjectOrArray) {
   for (const char* text :
        {"",     "1",     "\"a\"", "{",       "[",         "[1",      "[1,",      "[1,]",
         "[,1]", "[1 2]", "[\"a]", "{\"a\"}", "{\"a\" 1}", "{a:1}",   "{\"a\":}", "{\"a\":1,}",
@@ -83,8 +84,8 @@ TEST(JsonScan, RefusesWhatHasNoBorders) {
   }
 }
 
-// Random values full of what could mislead: quotes, backslashes, brackets, at every offset to the
-// borders of the 64-byte blocks.
+// Returns a random value whose strings are full of quotes, backslashes and brackets. Their lengths
+// vary, so these characters fall on every offset in a 64-byte block.
 nlohmann::json randomValue(base::Rng& rng, int depth) {
   const std::uint64_t kind = rng.below(depth > 0 ? 6 : 4);
   if (kind == 0) return rng.below(1000);
@@ -109,7 +110,7 @@ nlohmann::json randomValue(base::Rng& rng, int depth) {
   return value;
 }
 
-TEST(JsonScan, FindsTheBordersOfRandomValues) {
+TEST(JsonScan, FindsTheBoundariesOfRandomValues) {
   base::Rng rng(7);
   for (int round = 0; round < 3000; ++round) {
     std::string text(rng.below(70), ' ');
@@ -122,7 +123,7 @@ TEST(JsonScan, FindsTheBordersOfRandomValues) {
     }
     text += "]";
     ASSERT_EQ(elementsOf(text), expected) << text;
-    // Cut off anywhere it must fail, and never read beyond.
+    // A truncated copy must fail, without reading past its end.
     const std::string cut = text.substr(0, rng.below(text.size()));
     JsonScan scan(cut);
     while (scan.next()) (void)scan.value();

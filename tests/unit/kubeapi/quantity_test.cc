@@ -1,5 +1,5 @@
-// Quantities against the table that apimachinery v0.36.3 printed (canonical text, Value,
-// MilliValue), and what is ours: saturation, bounded work, arithmetic.
+// Compares Quantity with a table of results from apimachinery v0.36.3 (canonical text, Value and
+// MilliValue). Also tests Stowage's own behaviour: saturation, bounded work and arithmetic.
 #include "kubeapi/quantity.h"
 
 #include <gtest/gtest.h>
@@ -80,7 +80,7 @@ constexpr OracleRow kOracle[] = {
     {"E", "0", 0, 0},
     {"Ti", "0", 0, 0},
     {"e5", "0", 0, 0},
-    // Upstream's numbers for these overflow; the amounts themselves are the same.
+    // Upstream's Value and MilliValue overflow for these amounts, while Stowage's saturate.
     {"1e20", "100e18", kMax, kMax},
     {"1e100", "10e99", kMax, kMax},
     {"8Ei", "9223372036854775807", kMax, kMax},
@@ -140,7 +140,7 @@ TEST(Quantity, FinerThanNanoIsRoundedUp) {
   EXPECT_EQ(quantity("0.9999999999999Ki").toString(), "1Ki");
 }
 
-TEST(Quantity, HostileTextsAreAnsweredAtOnce) {
+TEST(Quantity, HugeExponentsAndLongTextsAreHandledQuickly) {
   const auto start = std::chrono::steady_clock::now();
   EXPECT_EQ(quantity("1e2147483647").value(), kMax);
   EXPECT_EQ(quantity("-1e2147483647").milliValue(), kMin);

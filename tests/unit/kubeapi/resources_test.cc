@@ -1,4 +1,4 @@
-// Requests of pods and allocatable of nodes as kube-scheduler v1.36 counts them.
+// Tests that pod requests and allocatable node resources are counted as in kube-scheduler v1.36.
 #include "kubeapi/resources.h"
 
 #include <gmock/gmock.h>
@@ -35,7 +35,8 @@ TEST(PodRequests, SumOverContainersRoundsOnceAtTheEnd) {
   EXPECT_THAT(specAmounts(makePod("a")), IsEmpty());
   EXPECT_THAT(specAmounts(makePod("a").cpu("100m").memory("1Mi").container("b").cpu("0.2")),
               ElementsAre(Amount("cpu", 300), Amount("memory", kMi)));
-  // Three times half a milli-core is 1.5, counted as 2; not three times 1.
+  // Three containers with half a millicore each add up to 1.5, which rounds to 2. Rounding each one
+  // would give 3.
   EXPECT_THAT(
       specAmounts(makePod("a").cpu("500u").container("b").cpu("500u").container("c").cpu("500u")),
       ElementsAre(Amount("cpu", 2)));
@@ -54,7 +55,8 @@ TEST(PodRequests, PlainInitContainersCountByTheirPeak) {
 }
 
 TEST(PodRequests, SidecarsAddToContainersAndToLaterInitContainers) {
-  // main 1 + sidecars 2 = 3; init before the sidecar: 4; init after it: 2 + 3 = 5.
+  // The request is the larger of the running containers (1 + 2 = 3) and the init peak. That peak is
+  // 4 for the init container before the sidecar, and 2 + 3 = 5 for the one after it.
   EXPECT_THAT(
       specAmounts(makePod("a").cpu("1").initContainer("early").cpu("4").sidecar("s").cpu("2")),
       ElementsAre(Amount("cpu", 4000)));
@@ -77,14 +79,14 @@ TEST(PodRequests, PodLevelReplacesContainersForItsResourcesOnly) {
                           Amount("hugepages-2Mi", 4 * kMi), Amount("memory", kMi)));
 }
 
-TEST(PodRequests, OverheadIsAddedToEitherForm) {
+TEST(PodRequests, OverheadIsAddedToContainerAndPodLevelRequests) {
   EXPECT_THAT(specAmounts(makePod("a").cpu("1").overhead("cpu", "250m").overhead("memory", "1Mi")),
               ElementsAre(Amount("cpu", 1250), Amount("memory", kMi)));
   EXPECT_THAT(specAmounts(makePod("a").cpu("1").podLevel("cpu", "2").overhead("cpu", "250m")),
               ElementsAre(Amount("cpu", 2250)));
 }
 
-TEST(PodRequests, NamesThatAreNoNodeResourceAreLeftOut) {
+TEST(PodRequests, NamesThatAreNotNodeResourcesAreIgnored) {
   EXPECT_THAT(specAmounts(makePod("a")
                               .request("storage", "1Gi")
                               .request("pods", "5")
@@ -108,7 +110,7 @@ TEST(PodRequests, SumsSaturateAndNegativeAmountsCountAsNothing) {
   EXPECT_THAT(specAmounts(makePod("a").cpu("-5").memory("0")), IsEmpty());
 }
 
-TEST(PodRequests, NonZeroFillsOnlyWhatAContainerDoesNotName) {
+TEST(PodRequests, NonZeroDefaultsApplyOnlyToUnsetRequests) {
   struct Row {
     const char* what;
     PodBuilder pod;
@@ -164,15 +166,15 @@ TEST(PodRequests, PlacedPodsCountTheLargestOfSpecActuatedAndAllocated) {
   }
 }
 
-TEST(PodRequests, OfInitContainersOnlySidecarsLookAtTheirStatus) {
+TEST(PodRequests, StatusCountsForSidecarsButNotForOtherInitContainers) {
   PodBuilder pod = makePod("a").cpu("1").sidecar("side").cpu("1").initContainer("once").cpu("1");
   pod.edit().status.init_container_statuses = {containerStatus("side", "3", "3"),
                                                containerStatus("once", "9", "9")};
-  // main 1 + sidecar 3 = 4; init peak: 3 + 1 = 4.
+  // The main container and the sidecar need 1 + 3 = 4. The init peak is also 3 + 1 = 4.
   EXPECT_EQ(cpuOf(*pod.build(), RequestSource::kSpecOrStatus), 4000);
 }
 
-TEST(PodRequests, PodLevelResizeOfPlacedPods) {
+TEST(PodRequests, PodLevelResizeCountsTheLargestOfSpecAndStatus) {
   PodBuilder pod = makePod("a").cpu("1").podLevel("cpu", "2");
   pod.edit().status.pod_requests = resources({{"cpu", "3"}});
   pod.edit().status.pod_allocated_resources = resources({{"cpu", "4"}});
@@ -184,7 +186,7 @@ TEST(PodRequests, PodLevelResizeOfPlacedPods) {
   EXPECT_EQ(cpuOf(*pod.build(), RequestSource::kSpecOrStatus), 2000);
 }
 
-TEST(NodeAllocatable, KeepsWhatTheSchedulerKeeps) {
+TEST(NodeAllocatable, KeepsTheSameResourcesAsKubeScheduler) {
   const NodePtr node = makeNode("n")
                            .cpu("3920m")
                            .memory("1.5Gi")
@@ -202,7 +204,7 @@ TEST(NodeAllocatable, KeepsWhatTheSchedulerKeeps) {
               ElementsAre(Amount("cpu", 2), Amount("memory", 0), Amount("pods", 110)));
 }
 
-TEST(ResourceNames, ExtendedAndScalar) {
+TEST(ResourceNames, AreClassifiedAsExtendedOrScalar) {
   struct Row {
     std::string name;
     bool extended;
@@ -237,7 +239,7 @@ TEST(ResourceNames, ExtendedAndScalar) {
   }
 }
 
-TEST(HostPorts, OfContainersAndSidecarsWithDefaultsFilledIn) {
+TEST(HostPorts, AreCollectedFromContainersAndSidecarsWithDefaults) {
   const PodPtr pod = makePod("a")
                          .hostPort(80)
                          .hostPort(80)

@@ -1,4 +1,5 @@
-// What differs between the kube-schedulers of 1.35 to 1.38, as plain values.
+// Tests the behaviour that differs between kube-scheduler 1.35 to 1.38, such as default feature
+// gates and the counting of requests.
 #include "kubeapi/scheduler_features.h"
 
 #include <gtest/gtest.h>
@@ -27,7 +28,7 @@ TEST(SchedulerFeatures, AreThoseOfTheNearestKnownVersion) {
   EXPECT_FALSE(schedulerFeatures(36) == schedulerFeatures(37));
 }
 
-TEST(SchedulerFeatures, SwitchGatesAsTheVersionDoes) {
+TEST(SchedulerFeatures, GatesHaveTheDefaultsOfTheVersion) {
   EXPECT_FALSE(schedulerFeatures(35).node_declared_features);
   EXPECT_TRUE(schedulerFeatures(36).node_declared_features);
   EXPECT_FALSE(schedulerFeatures(36).storage_capacity_scoring);
@@ -61,7 +62,7 @@ TEST(ResizedRequests, Since137AContainerWithoutStatusCountsWithItsSpecInEachSum)
   EXPECT_EQ(cpuOf(*pod.build(), 37), 6000);
 }
 
-TEST(ResizedRequests, Since137PlainInitContainersLookAtTheirStatus) {
+TEST(ResizedRequests, Since137TheStatusOfPlainInitContainersCounts) {
   PodBuilder pod = makePod("a").cpu("1").initContainer("once").cpu("1").node("n1");
   pod.edit().status.init_container_statuses = {containerStatus("once", "9", "9")};
   EXPECT_EQ(cpuOf(*pod.build(), 36), 1000);
@@ -101,14 +102,14 @@ TEST(ResizedRequests, PodLevelRequestsAreResizedSince136) {
   EXPECT_EQ(memory(37), 2U);
 }
 
-TEST(ResizedRequests, WithoutPodLevelResourcesContainersCount) {
+TEST(ResizedRequests, ContainerRequestsCountIfPodLevelResourcesAreDisabled) {
   SchedulerFeatures features;
   features.pod_level_resources = false;
   const PodPtr pod = makePod("a").cpu("1").podLevel("cpu", "2");
   EXPECT_EQ(podRequests(*pod, RequestSource::kSpec, features).amounts.front().second, 1000);
 }
 
-TEST(RequiredFeatures, GrowWithTheVersion) {
+TEST(RequiredFeatures, NewerVersionsRequireMoreFeatures) {
   PodBuilder pod = makePod("a");
   pod.edit().spec.containers[0].restarts_all = true;
   pod.edit().spec.containers[0].has_bind_mount_options = true;
@@ -143,7 +144,7 @@ TEST(ResizedRequests, Since138TheOverheadInTheStatusCountsOnce) {
   EXPECT_EQ(cpuOf(pod, 38), 3000);
 }
 
-TEST(ResizedRequests, Since138AllocatedPodLevelResourcesCountAlone) {
+TEST(ResizedRequests, Since138AllocatedPodLevelResourcesCountWithoutActuatedOnes) {
   const auto pod = throughSnapshot<Pod>(R"("spec":{"resources":{"requests":{"cpu":"1"}}},
       "status":{"allocatedResources":{"cpu":"3"}})");
   EXPECT_EQ(cpuOf(pod, 37), 1000);
@@ -159,7 +160,7 @@ TEST(ResizedRequests, Since138ARemovedContainerCountsWhileItRuns) {
 }
 
 // Right after an upgrade of Kubernetes, the scheduler still emulates the former version.
-TEST(ExtraRequests, OfABoundPodCountInEveryVersion) {
+TEST(ExtraRequests, CountForABoundPodInEveryVersion) {
   auto pod = throughSnapshot<Pod>(R"(
       "spec":{"nodeName":"n","containers":[{"name":"a","resources":{"requests":{"cpu":"1"}}}]},
       "status":{"extraNodeAllocatableResources":[{"containerName":"","requests":{"cpu":"4"}},

@@ -1,4 +1,5 @@
-// Matching of selectors, node selectors and tolerations, and the text form of selectors, as tables.
+// Tests the matching of label selectors, node selectors and tolerations, and the parsing of
+// selector strings.
 #include "kubeapi/selectors.h"
 
 #include <gmock/gmock.h>
@@ -17,12 +18,12 @@ using Op = SelectorOperator;
 struct RequirementRow {
   const char* what;
   SelectorRequirement requirement;
-  bool on_absent;  // labels {}
-  bool on_five;    // labels {k: "5"}
-  bool on_text;    // labels {k: "x"}
+  bool on_absent;  // The expected result for the labels {}.
+  bool on_five;    // The expected result for {k: "5"}.
+  bool on_text;    // The expected result for {k: "x"}.
 };
 
-TEST(Selectors, EachOperatorOnAbsentNumberAndText) {
+TEST(Selectors, EachOperatorHandlesAbsentNumericAndTextLabels) {
   const RequirementRow rows[] = {
       {"In hit", {"k", Op::kIn, {"x", "y"}}, false, false, true},
       {"In number", {"k", Op::kIn, {"5"}}, false, true, false},
@@ -64,7 +65,7 @@ TEST(Selectors, AbsentMatchesNothingAndEmptyMatchesEverything) {
   EXPECT_TRUE(matches(LabelSelector(), Labels()));
 }
 
-TEST(Selectors, RequirementsAreAnded) {
+TEST(Selectors, AllRequirementsMustMatch) {
   const LabelSelector both = selector("a=1,b in (2,3)");
   EXPECT_TRUE(matches(both, labels({{"a", "1"}, {"b", "3"}})));
   EXPECT_FALSE(matches(both, labels({{"a", "1"}, {"b", "4"}})));
@@ -122,7 +123,7 @@ TEST(SelectorText, RefusesWhatApimachineryRefuses) {
   }
 }
 
-TEST(NodeSelector, TermsAreOredAndEmptyTermsMatchNothing) {
+TEST(NodeSelector, AnyTermMayMatchButEmptyTermsMatchNothing) {
   const Labels node = labels({{"zone", "a"}, {"disk", "ssd"}});
   const SelectorRequirement zone_a{"zone", Op::kIn, {"a"}};
   const SelectorRequirement zone_b{"zone", Op::kIn, {"b"}};
@@ -160,7 +161,7 @@ TEST(NodeSelector, TermsAreOredAndEmptyTermsMatchNothing) {
   }
 }
 
-TEST(Tolerations, EachCombinationOfKeyOperatorValueAndEffect) {
+TEST(Tolerations, MatchTaintsByKeyOperatorValueAndEffect) {
   using Effect = TaintEffect;
   using TOp = TolerationOperator;
   struct Row {
@@ -199,7 +200,7 @@ TEST(Tolerations, EachCombinationOfKeyOperatorValueAndEffect) {
   EXPECT_FALSE(tolerates(std::vector<Toleration>(), taint));
 }
 
-TEST(Tolerations, CompareIntegersInCanonicalForm) {
+TEST(Tolerations, GtAndLtMatchOnlyIntegersInCanonicalForm) {
   using Effect = TaintEffect;
   using TOp = TolerationOperator;
   struct Row {
@@ -236,7 +237,7 @@ TEST(Tolerations, CompareIntegersInCanonicalForm) {
   }
 }
 
-TEST(Labels, LastOfEqualKeysWinsAndOrderIsByText) {
+TEST(Labels, AreSortedByKeyAndTheLastDuplicateWins) {
   const Labels built({{"b", "1"}, {"a", "2"}, {"b", "3"}, {"a", "4"}, {"c", "5"}});
   EXPECT_THAT(built, ::testing::ElementsAre(Labels::Entry("a", "4"), Labels::Entry("b", "3"),
                                             Labels::Entry("c", "5")));

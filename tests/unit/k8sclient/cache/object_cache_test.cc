@@ -51,7 +51,7 @@ class RecordingHandler final : public CacheHandler<Pod> {
 class ObjectCacheTest : public ::testing::Test {
  protected:
   ObjectCacheTest() { cache_.addHandler(handler_); }
-  // The first list, with what it delivers thrown away.
+  // Loads the initial list, and discards the handler calls that it causes.
   void start(std::vector<PodPtr> pods) {
     cache_.replaced(std::move(pods), {}, "10");
     handler_.take();
@@ -70,7 +70,7 @@ TEST_F(ObjectCacheTest, FirstListAddsAndThenSyncs) {
   EXPECT_EQ(cache_.get("ns/b"), nullptr);
 }
 
-// Of nodes with equal scores, the scheduler takes the one that came first.
+// The order matters, because the scheduler breaks ties between nodes by their order of arrival.
 TEST_F(ObjectCacheTest, AListIsDeliveredInItsOrder) {
   cache_.replaced({pod("c", "1"), pod("a", "2"), pod("d", "3"), pod("b", "4"), pod("a", "5")}, {},
                   "10");
@@ -82,7 +82,7 @@ TEST_F(ObjectCacheTest, EmptyFirstListSyncsToo) {
   EXPECT_THAT(handler_.calls, ElementsAre("synced"));
 }
 
-TEST_F(ObjectCacheTest, AppliedAddsTheUnknownAndUpdatesTheKnown) {
+TEST_F(ObjectCacheTest, AppliedAddsNewObjectsAndUpdatesExistingOnes) {
   start({});
   cache_.applied(pod("a", "11"));
   cache_.applied(pod("a", "12"));
@@ -107,7 +107,7 @@ TEST_F(ObjectCacheTest, StaleAndRepeatedEventsAreDroppedAndCounted) {
   EXPECT_EQ(cache_.counts().duplicates_dropped, 1U);
 }
 
-TEST_F(ObjectCacheTest, VersionsWithoutOrderAreTakenAsTheyCome) {
+TEST_F(ObjectCacheTest, UpdatesWithNonNumericVersionsAreAppliedInArrivalOrder) {
   start({pod("a", "opaque-2")});
   cache_.applied(pod("a", "opaque-1"));
   EXPECT_THAT(handler_.calls, ElementsAre("update a@opaque-2 a@opaque-1"));
@@ -119,28 +119,28 @@ TEST_F(ObjectCacheTest, SameNameWithAnotherUidIsADeletionAndAnAddition) {
   EXPECT_THAT(handler_.calls, ElementsAre("delete a@1 unknown", "add a@5"));
 }
 
-TEST_F(ObjectCacheTest, LateDeletionOfAnOlderNamesakeIsIgnored) {
+TEST_F(ObjectCacheTest, LateDeletionOfAnOlderObjectWithTheSameNameIsIgnored) {
   start({pod("a", "20", "second")});
   cache_.deleted(pod("a", "15", "first"));
   EXPECT_THAT(handler_.calls, IsEmpty());
   EXPECT_NE(cache_.get("ns/a"), nullptr);
 }
 
-TEST_F(ObjectCacheTest, DeletionOfANewerNamesakeRemovesWhatIsThere) {
+TEST_F(ObjectCacheTest, DeletionOfANewerObjectWithTheSameNameRemovesTheCachedOne) {
   start({pod("a", "20", "first")});
   cache_.deleted(pod("a", "25", "second"));
   EXPECT_THAT(handler_.calls, ElementsAre("delete a@20 unknown"));
 }
 
-TEST_F(ObjectCacheTest, RelistTurnsAbsenceIntoDeletionOfUnknownFinalState) {
+TEST_F(ObjectCacheTest, ObjectsMissingFromARelistAreDeletedWithUnknownFinalState) {
   start({pod("a", "1"), pod("b", "2"), pod("c", "3")});
   cache_.replaced({pod("b", "2"), pod("c", "9")}, {}, "20");
   EXPECT_THAT(handler_.calls, ElementsAre("delete a@1 unknown", "update c@3 c@9"));
   EXPECT_EQ(cache_.counts().duplicates_dropped, 1U);
 }
 
-TEST_F(ObjectCacheTest, RelistIsTheTruthEvenWhenVersionsGoBack) {
-  // etcd restored from a backup: everything has an older version, and c never was.
+TEST_F(ObjectCacheTest, RelistReplacesTheCacheEvenWithOlderVersions) {
+  // etcd was restored from a backup, so versions are lower and pod c does not exist.
   start({pod("a", "900"), pod("c", "950")});
   cache_.replaced({pod("a", "300")}, {}, "310");
   EXPECT_THAT(handler_.calls, ElementsAre("delete c@950 unknown", "update a@900 a@300"));
@@ -148,14 +148,14 @@ TEST_F(ObjectCacheTest, RelistIsTheTruthEvenWhenVersionsGoBack) {
   EXPECT_EQ(show(cache_.get("ns/a")), "a@311");
 }
 
-TEST_F(ObjectCacheTest, ObjectThatCannotBeReadKeepsItsLastCopyOverARelist) {
+TEST_F(ObjectCacheTest, RelistKeepsTheCachedCopyOfAnUnreadableObject) {
   start({pod("a", "1"), pod("b", "2")});
   cache_.badObject("ns/a", "spec.priority");
   cache_.replaced({pod("b", "2")}, {"ns/a", "#7"}, "20");
   EXPECT_THAT(handler_.calls, IsEmpty());
   EXPECT_NE(cache_.get("ns/a"), nullptr);
   EXPECT_EQ(cache_.counts().unread_kept, 1U);
-  // Once it is gone, it goes, although its name was unreadable before.
+  // The pod is removed once a list no longer contains it, even though it was unreadable before.
   cache_.replaced({pod("b", "2")}, {}, "30");
   EXPECT_THAT(handler_.calls, ElementsAre("delete a@1 unknown"));
 }
@@ -167,7 +167,7 @@ TEST_F(ObjectCacheTest, UnreadableDeletionRemovesTheLastCopy) {
   EXPECT_THAT(handler_.calls, ElementsAre("delete a@1 unknown"));
 }
 
-TEST_F(ObjectCacheTest, LateHandlerIsToldWhatIsThere) {
+TEST_F(ObjectCacheTest, HandlerAddedLaterReceivesTheExistingObjects) {
   start({pod("a", "1"), pod("b", "2")});
   RecordingHandler late;
   cache_.addHandler(late);
@@ -177,7 +177,7 @@ TEST_F(ObjectCacheTest, LateHandlerIsToldWhatIsThere) {
   EXPECT_THAT(handler_.calls, ElementsAre("update a@1 a@11"));
 }
 
-TEST_F(ObjectCacheTest, HandlerSeesTheChangeInTheCache) {
+TEST_F(ObjectCacheTest, CacheIsUpdatedBeforeHandlersAreCalled) {
   class Looking final : public CacheHandler<Pod> {
    public:
     explicit Looking(const ObjectCache<Pod>& cache) : cache_(cache) {}
@@ -220,8 +220,8 @@ TEST_F(ObjectCacheTest, IndexFollowsAddUpdateAndDelete) {
   EXPECT_THAT(cache_.byIndex("no such index", "n1"), IsEmpty());
 }
 
-// Whatever comes: the handlers' view, the index and the cache are the same, and each object is
-// added before it is updated or deleted.
+// For any sequence of events, the handlers, the index and the cache agree. Each object is added
+// before it is updated or deleted.
 RC_GTEST_PROP(ObjectCachePropertyTest, HandlersSeeExactlyWhatTheCacheHolds, ()) {
   class Mirror final : public CacheHandler<Pod> {
    public:
@@ -280,7 +280,7 @@ RC_GTEST_PROP(ObjectCachePropertyTest, HandlersSeeExactlyWhatTheCacheHolds, ()) 
   }
 }
 
-TEST(ObjectCacheThreadsTest, ReadersRunBesideTheFeeder) {
+TEST(ObjectCacheThreadsTest, ReadsAreSafeDuringConcurrentUpdates) {
   ObjectCache<Pod> cache;
   cache.addIndex("node", byNode);
   std::atomic<bool> done{false};

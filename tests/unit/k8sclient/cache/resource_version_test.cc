@@ -7,8 +7,9 @@
 namespace stowage::k8sclient {
 namespace {
 
-// Cases of apimachinery's resourceversion package and the limits of what counts as a version.
-TEST(ResourceVersionTest, OrderIsLengthThenTextAndOnlyForPlainNumbers) {
+// The cases come from apimachinery's resourceversion package, plus texts that are not valid
+// versions.
+TEST(ResourceVersionTest, PlainNumbersOfAnyLengthAreOrderedAndOtherTextsAreNot) {
   using O = std::partial_ordering;
   struct Case {
     const char* a;

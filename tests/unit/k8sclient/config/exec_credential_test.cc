@@ -1,5 +1,5 @@
-// Credential plugins: what they are told, what is accepted from them, and how they are held in
-// check.
+// Tests exec credential plugins: their input, the validation of their output, and the limits on
+// their run time and output size.
 #include "k8sclient/config/exec_credential.h"
 
 #include <gmock/gmock.h>
@@ -37,7 +37,7 @@ TEST(ExecCredentialTest, ATokenACertificateOrBothAreAccepted) {
   EXPECT_FALSE(both->expires);
 }
 
-TEST(ExecCredentialTest, EverythingElseIsNamedWithoutShowingIt) {
+TEST(ExecCredentialTest, InvalidOutputIsRefusedWithoutRevealingSecrets) {
   struct Case {
     std::string output;
     const char* want;
@@ -64,7 +64,7 @@ TEST(ExecCredentialTest, EverythingElseIsNamedWithoutShowingIt) {
   }
 }
 
-TEST(ExecCredentialTest, ThePluginGetsTheClusterOnlyWhenItAsks) {
+TEST(ExecCredentialTest, ThePluginGetsClusterInfoOnlyWithProvideClusterInfo) {
   ExecPlugin plugin;
   plugin.api_version = kV1;
   Endpoint endpoint;
@@ -103,7 +103,7 @@ class RunExecTest : public ::testing::Test {
   }
 };
 
-TEST_F(RunExecTest, ArgumentsEnvironmentAndTheTaskReachThePlugin) {
+TEST_F(RunExecTest, ThePluginReceivesArgumentsEnvironmentAndExecInfo) {
   const auto got =
       run(R"(printf '%s|%s|%s|%s' "$1" "$2" "$EXTRA" "$KUBERNETES_EXEC_INFO" > )" +
           folder_.path("seen") + "\ncat <<'END'\n" + credential(R"({"token":"t"})") + "\nEND\n");
@@ -122,7 +122,7 @@ TEST_F(RunExecTest, APluginThatHangsIsKilledWithItsChildren) {
   EXPECT_LT(std::chrono::steady_clock::now() - start, seconds(10));
 }
 
-TEST_F(RunExecTest, AGrandchildThatKeepsTheOutputOpenDoesNotHoldUsBeyondTheLimit) {
+TEST_F(RunExecTest, TimesOutIfAChildOfThePluginKeepsTheOutputOpen) {
   const auto got = run("sleep 600 &\nexit 0\n", {.timeout = milliseconds(200)});
   ASSERT_FALSE(got);
   EXPECT_EQ(got.error().code(), base::Code::kTimeout);
@@ -145,7 +145,7 @@ TEST_F(RunExecTest, StoppingEndsAPluginThatRuns) {
   EXPECT_EQ(got.error().code(), base::Code::kCancelled);
 }
 
-TEST_F(RunExecTest, FailuresSayWhatHappened) {
+TEST_F(RunExecTest, ErrorsNameTheExitStatusSignalOrInstallHint) {
   EXPECT_THAT(run("exit 3\n").error().message(), HasSubstr("status 3"));
   EXPECT_THAT(run("kill -9 $$\n").error().message(), HasSubstr("signal 9"));
   ExecPlugin missing;
@@ -161,7 +161,7 @@ TEST_F(RunExecTest, FailuresSayWhatHappened) {
   EXPECT_FALSE(runExecPlugin(always, Endpoint{}, {}, {}));
 }
 
-TEST_F(RunExecTest, APluginThatMayAskAPersonHasNoLimitAndStaysInOurProcessGroup) {
+TEST_F(RunExecTest, AnInteractivePluginHasNoTimeoutAndStaysInTheCallersProcessGroup) {
   const std::string token_is_group = "read -r _ _ _ _ group _ < /proc/$$/stat\ncat <<END\n" +
                                      credential(R"({"token":"$group"})") + "\nEND\n";
   const ExecLimits no_time = {.timeout = seconds(0)};

@@ -1,4 +1,4 @@
-// An unsigned JSON Web Token, which is all that a client looks at.
+// Builds JSON Web Tokens with a dummy signature. The client only reads the payload.
 #pragma once
 
 #include <algorithm>
@@ -9,7 +9,7 @@
 
 namespace stowage::k8sclient {
 
-// With payload {"exp": expires}; `more` stands before it.
+// Returns a token with the payload {"exp": expires}. `more` is inserted before "exp".
 inline std::string idToken(std::time_t expires, const std::string& more = "") {
   std::string payload = encodeBase64("{" + more + "\"exp\":" + std::to_string(expires) + "}");
   std::replace(payload.begin(), payload.end(), '+', '-');

@@ -1,5 +1,5 @@
-// A token or certificate in the kubeconfig itself that expires. After the file is fixed, running
-// programs continue without a restart.
+// Tests credentials that are written directly in the kubeconfig and expire. A running program must
+// pick up the corrected file without a restart.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -16,7 +16,7 @@ using ::testing::HasSubstr;
 
 class InlineCredentialsTest : public ::testing::Test {
  protected:
-  // A kubeconfig whose user is `user`, as YAML in one line.
+  // Writes a kubeconfig. `user` is the user's entry, as one line of YAML.
   std::string write(const std::string& user, const std::string& server = "https://127.0.0.1:1",
                     const std::string& current = "one") {
     return folder_.write(
@@ -37,7 +37,7 @@ class InlineCredentialsTest : public ::testing::Test {
     sessions_ = std::move(*sessions);
     clock_.advance(seconds(10));
   }
-  // Refused, and then asked for again.
+  // Reports a 401 response, and returns the Authorization header of the next request.
   std::string afterRefusal() {
     const base::SteadyTime started = clock_.now();
     clock_.advance(seconds(6));
@@ -75,13 +75,13 @@ TEST_F(InlineCredentialsTest, TheFileIsNotReadForEveryRefusal) {
   EXPECT_EQ(afterRefusal(), "Bearer second");
 }
 
-TEST_F(InlineCredentialsTest, AnotherCurrentContextChangesNothing) {
+TEST_F(InlineCredentialsTest, ReloadKeepsTheOriginalContextIfCurrentContextChanges) {
   open(write("{token: first}"));
   write("{token: second}", "https://127.0.0.1:1", "two");
   EXPECT_EQ(afterRefusal(), "Bearer second");
 }
 
-// A token is for whom it was made.
+// Sending the token to a server that it was not issued for would leak it.
 TEST_F(InlineCredentialsTest, ATokenOfAnotherServerIsNotSentToThisOne) {
   open(write("{token: first}"));
   write("{token: second}", "https://127.0.0.2:1");
@@ -104,14 +104,14 @@ TEST_F(InlineCredentialsTest, ADeletedOrBrokenFileKeepsTheLastCredentials) {
   EXPECT_EQ(afterRefusal(), "Bearer second");
 }
 
-TEST_F(InlineCredentialsTest, ATokenFileIsReadByItsOwnRule) {
+TEST_F(InlineCredentialsTest, TokenFileStillTakesPrecedenceAfterARefusal) {
   folder_.write("token", "from-file");
   open(write(fmt::format("{{tokenFile: '{}', token: first}}", folder_.path("token"))));
   write(fmt::format("{{tokenFile: '{}', token: second}}", folder_.path("token")));
   EXPECT_EQ(afterRefusal(), "Bearer from-file");
 }
 
-// kubectl renews it in the file.
+// kubectl renews the token by rewriting the kubeconfig.
 TEST_F(InlineCredentialsTest, AnIdTokenThatHasExpiredIsReadAgain) {
   const auto userOf = [](const std::string& token) {
     return "{auth-provider: {name: oidc, config: {id-token: " + token + "}}}";

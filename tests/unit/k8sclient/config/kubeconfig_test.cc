@@ -1,4 +1,5 @@
-// The merge of kubeconfig files, what a context leads to, and what is refused with which words.
+// Tests how kubeconfig files are merged, how a context is resolved, and the errors for invalid
+// files.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -23,7 +24,7 @@ Environment environmentOf(std::map<std::string, std::string> values) {
   };
 }
 
-// A file with one cluster, user and context, all called `name`.
+// Returns a kubeconfig with one cluster, user and context, all called `name`.
 std::string fileOf(const std::string& name, const std::string& cluster, const std::string& user,
                    bool current = true) {
   return "apiVersion: v1\nkind: Config\n" + (current ? "current-context: " + name + "\n" : "") +
@@ -93,13 +94,13 @@ users:
   EXPECT_THAT(config->origin, HasSubstr("context admin@test"));
 }
 
-TEST_F(KubeconfigTest, AFileThatIsTooLargeNamesTheLimit) {
+TEST_F(KubeconfigTest, TheErrorForAnOversizedFileNamesTheLimit) {
   const auto config = load(std::string((4U << 20) + 1, '#'));
   ASSERT_FALSE(config);
   EXPECT_THAT(config.error().message(), HasSubstr("larger than 4194304 bytes"));
 }
 
-TEST_F(KubeconfigTest, TheFirstFileThatDefinesANameWinsWhole) {
+TEST_F(KubeconfigTest, TheFirstFileThatDefinesANameWinsWithoutMergingFields) {
   const std::string first =
       folder_.write("1", fileOf("a", "server: https://first", "token: one", false));
   const std::string second = folder_.write(
@@ -142,7 +143,7 @@ TEST_F(KubeconfigTest, MissingFilesAreSkippedButBrokenOnesAreErrors) {
   EXPECT_FALSE(loadKubeconfig({folder_.path("")}, true)) << "a folder";
 }
 
-TEST_F(KubeconfigTest, RelativePathsStandOnTheFileThatNamesThem) {
+TEST_F(KubeconfigTest, RelativePathsAreResolvedAgainstTheFileThatContainsThem) {
   const std::string first = folder_.write("one/config",
                                           "current-context: c\n"
                                           "contexts: [{name: c, context: {cluster: c, user: u}}]\n"
@@ -162,7 +163,7 @@ TEST_F(KubeconfigTest, RelativePathsStandOnTheFileThatNamesThem) {
   EXPECT_EQ(config->exec->command, folder_.path("two/bin/plugin"));
 }
 
-TEST_F(KubeconfigTest, ABareExecCommandIsLeftToThePath) {
+TEST_F(KubeconfigTest, AnExecCommandWithoutASlashIsLeftForPathLookup) {
   const auto config =
       load(fileOf("a", "server: https://a",
                   "exec: {apiVersion: client.authentication.k8s.io/v1, command: aws, "
@@ -203,7 +204,7 @@ TEST_F(KubeconfigTest, AnAliasBombInTheExtensionIsRefused) {
   EXPECT_THAT(config.error().message(), HasSubstr("too large"));
 }
 
-TEST_F(KubeconfigTest, ContradictionsAreOneLineThatNamesThem) {
+TEST_F(KubeconfigTest, InvalidSettingsGiveAOneLineErrorThatNamesThem) {
   struct Case {
     const char* cluster;
     const char* user;
@@ -249,7 +250,7 @@ TEST_F(KubeconfigTest, ContradictionsAreOneLineThatNamesThem) {
   }
 }
 
-TEST_F(KubeconfigTest, DanglingNamesAreNamed) {
+TEST_F(KubeconfigTest, ErrorsNameTheMissingContextClusterOrUser) {
   const auto none = load("clusters: []\n");
   EXPECT_THAT(none.error().message(), HasSubstr("current-context is not set"));
   const auto empty = load("");
@@ -274,7 +275,7 @@ TEST_F(KubeconfigTest, SecretsAreNotPartOfErrors) {
               Not(HasSubstr("SECRET")));
 }
 
-TEST_F(KubeconfigTest, TheFlagWinsThenTheEnvironmentThenHome) {
+TEST_F(KubeconfigTest, PrecedenceIsFlagThenEnvironmentThenHomeDirectory) {
   const std::string flag = folder_.write("flag", fileOf("a", "server: https://flag", ""));
   const std::string env = folder_.write("env", fileOf("a", "server: https://env", ""));
   folder_.write("home/.kube/config", fileOf("a", "server: https://home", ""));
@@ -293,7 +294,7 @@ TEST_F(KubeconfigTest, TheFlagWinsThenTheEnvironmentThenHome) {
   EXPECT_THAT(gone.error().message(), HasSubstr("KUBECONFIG=" + folder_.path("none")));
 }
 
-TEST_F(KubeconfigTest, AnotherContextThanTheCurrentOne) {
+TEST_F(KubeconfigTest, AnExplicitContextOverridesCurrentContext) {
   const std::string file = folder_.write(
       "two",
       "current-context: a\n"
@@ -337,7 +338,7 @@ TEST_F(KubeconfigTest, InClusterReadsTheServiceAccount) {
   EXPECT_FALSE(inClusterConfig(v4, root));
 }
 
-TEST(ServerUrlTest, AddressesAreTakenApart) {
+TEST(ServerUrlTest, ParsesValidUrlsAndRefusesInvalidOnes) {
   struct Case {
     const char* url;
     bool tls;
@@ -372,7 +373,7 @@ TEST(ServerUrlTest, AddressesAreTakenApart) {
   }
 }
 
-TEST(Base64Test, GoesThereAndBackAndRefusesTheRest) {
+TEST(Base64Test, RoundTripsAndRefusesInvalidInput) {
   std::string text;
   for (int i = 0; i < 300; ++i) {
     EXPECT_EQ(decodeBase64(encodeBase64(text)), text) << i;

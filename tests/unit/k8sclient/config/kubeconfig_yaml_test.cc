@@ -1,4 +1,5 @@
-// Kubeconfigs as people write and save them, where YAML 1.1 and yaml-cpp differ.
+// Tests YAML features and encodings that kubectl accepts in a kubeconfig, where yaml-cpp alone
+// would behave differently.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -22,7 +23,7 @@ class KubeconfigYamlTest : public ::testing::Test {
 constexpr const char* kContext =
     "current-context: a\ncontexts: [{name: a, context: {cluster: a, user: a}}]\n";
 
-TEST_F(KubeconfigYamlTest, MergeKeysBringTheirEntries) {
+TEST_F(KubeconfigYamlTest, MergeKeysAddEntriesWithoutOverridingExplicitOnes) {
   const auto config = load(std::string(kContext) + R"(
 common: &common {certificate-authority-data: Q0E=, server: https://common, tls-server-name: n}
 token: &token {token: secret}
@@ -71,7 +72,7 @@ TEST_F(KubeconfigYamlTest, MergeKeysThatExpandWithoutEndAreRefused) {
   EXPECT_THAT(config.error().message(), HasSubstr("merge keys"));
 }
 
-TEST_F(KubeconfigYamlTest, BooleansAreThoseOfYaml11) {
+TEST_F(KubeconfigYamlTest, AcceptsYaml11Booleans) {
   const auto insecure = [&](const std::string& value) {
     const auto config = load(std::string(kContext) +
                              "users: [{name: a}]\nclusters: [{name: a, cluster: {server: "

@@ -1,4 +1,5 @@
-// Users with `auth-provider: {name: oidc}`: their id-token is sent, or it is said how to get one.
+// Tests users with `auth-provider: {name: oidc}`. The client sends a valid id-token, and otherwise
+// explains how to get one.
 #include "k8sclient/config/oidc_token.h"
 
 #include <gmock/gmock.h>
@@ -16,7 +17,8 @@ using ::testing::Not;
 
 class OidcTest : public ::testing::Test {
  protected:
-  // The Authorization header for a user with this configuration of the provider, or the error.
+  // Returns the Authorization header for a user with this provider configuration, or the error
+  // message.
   std::string authorizationFor(const std::string& provider, const std::string& more = "") {
     const auto config = loadKubeconfig(
         {folder_.write("config",
@@ -41,14 +43,14 @@ class OidcTest : public ::testing::Test {
 };
 
 TEST_F(OidcTest, AValidIdTokenIsSent) {
-  // Payloads of each length modulo 4, and with the characters that base64url has of its own.
+  // The payloads have different lengths, and include the characters that are specific to base64url.
   for (const std::string more : {"", R"("a":1,)", R"("aa":1,)", R"("aaa":"???>>>~~~",)"}) {
     const std::string token = idToken(now_ + 60, more);
     EXPECT_EQ(authorizationFor("client-id: k, id-token: " + token), "Bearer " + token);
   }
 }
 
-TEST_F(OidcTest, AnExpiredIdTokenSaysHowToGetAnother) {
+TEST_F(OidcTest, TheErrorForAnExpiredIdTokenExplainsHowToRenewIt) {
   const std::string token = idToken(now_ - 1);
   const std::string renewable = authorizationFor("id-token: " + token + ", refresh-token: SECRET");
   EXPECT_THAT(renewable, HasSubstr("the id-token has expired; run any kubectl command"));
@@ -62,8 +64,8 @@ TEST_F(OidcTest, AnExpiredIdTokenSaysHowToGetAnother) {
   }
 }
 
-// client-go's provider leaves a request alone that has its Authorization already.
-TEST_F(OidcTest, ATokenOfTheUserWins) {
+// client-go's OIDC provider also leaves an existing Authorization header unchanged.
+TEST_F(OidcTest, AnExplicitTokenTakesPrecedenceOverTheIdToken) {
   EXPECT_EQ(authorizationFor("id-token: " + idToken(now_ - 1), ", token: mine"), "Bearer mine");
 }
 

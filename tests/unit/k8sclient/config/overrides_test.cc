@@ -1,4 +1,4 @@
-// What kubectl's flags change in a kubeconfig.
+// Tests how kubectl's flags override the settings of a kubeconfig.
 #include "k8sclient/config/overrides.h"
 
 #include <gmock/gmock.h>
@@ -62,7 +62,7 @@ TEST_F(OverridesTest, ClusterAndUserReplaceThoseOfTheContext) {
   EXPECT_THAT(error(), HasSubstr("cluster \"c\" does not exist"));
 }
 
-TEST_F(OverridesTest, AnotherServerKeepsTheAuthorityAndDropsTheServerName) {
+TEST_F(OverridesTest, ServerFlagKeepsTheCaAndDropsTheTlsServerName) {
   flags_.server = "https://c:6443";
   EXPECT_EQ(loaded().endpoint.port, "6443");
   EXPECT_EQ(loaded().endpoint.ca_pem, "CA");
@@ -71,7 +71,7 @@ TEST_F(OverridesTest, AnotherServerKeepsTheAuthorityAndDropsTheServerName) {
   EXPECT_EQ(loaded().endpoint.tls_server_name, "other");
 }
 
-TEST_F(OverridesTest, AuthorityAndInsecureReplaceEachOther) {
+TEST_F(OverridesTest, CaFlagAndInsecureFlagOverrideTheOppositeKubeconfigSetting) {
   flags_.insecure = true;
   EXPECT_TRUE(loaded().endpoint.insecure_skip_verify);
   EXPECT_EQ(loaded().endpoint.ca_pem, "");
@@ -83,7 +83,7 @@ TEST_F(OverridesTest, AuthorityAndInsecureReplaceEachOther) {
   EXPECT_EQ(loaded().ca_file, "ca.crt");
 }
 
-TEST_F(OverridesTest, CredentialsReplaceBothOfTheirForms) {
+TEST_F(OverridesTest, CredentialFlagsReplaceBothInlineAndFileCredentials) {
   flags_.token = "typed";
   flags_.client_cert_file = "me.crt";
   flags_.client_key_file = "me.key";
@@ -94,7 +94,7 @@ TEST_F(OverridesTest, CredentialsReplaceBothOfTheirForms) {
   EXPECT_EQ(config.endpoint.client_cert_pem, "");
 }
 
-TEST_F(OverridesTest, ARefusedUserDoesNotBecomeThatOfTheContext) {
+TEST_F(OverridesTest, UserAndTokenFlagsDisableReloadingTheContextsCredentials) {
   EXPECT_THAT(loaded().kubeconfig_files, ElementsAre(path_));
   flags_.user = "bob";
   EXPECT_THAT(loaded().kubeconfig_files, IsEmpty());
@@ -115,7 +115,7 @@ TEST_F(OverridesTest, ImpersonationIsReplacedFieldByField) {
   EXPECT_THAT(as.extra, ElementsAre(Pair("l", ElementsAre("kept")), Pair("k", ElementsAre("new"))));
 }
 
-TEST_F(OverridesTest, ServerAndTokenNeedNothingOfAKubeconfig) {
+TEST_F(OverridesTest, ServerAndTokenFlagsWorkWithoutAKubeconfig) {
   flags_.server = "https://c";
   flags_.token = "typed";
   flags_.context = "stale";

@@ -1,4 +1,5 @@
-// Which proxy the environment gives: the rules, and most cases, of golang.org/x/net/http/httpproxy.
+// Tests how environment variables select a proxy. The rules and most cases come from
+// golang.org/x/net/http/httpproxy.
 #include "k8sclient/config/proxy_environment.h"
 
 #include <gmock/gmock.h>
@@ -44,7 +45,7 @@ TEST(ProxyEnvironmentTest, TheSchemeOfTheServerChoosesTheVariable) {
   EXPECT_EQ(proxyFor("https://a", {{"HTTPS_PROXY", "proxy.corp:3128"}}), "http://proxy.corp:3128");
 }
 
-TEST(ProxyEnvironmentTest, NoProxyExceptsServers) {
+TEST(ProxyEnvironmentTest, ServersListedInNoProxyBypassTheProxy) {
   struct Case {
     const char* server;
     const char* no_proxy;
@@ -92,7 +93,7 @@ TEST(ProxyEnvironmentTest, NoProxyExceptsServers) {
       << "the upper-case variable wins";
 }
 
-TEST(ProxyEnvironmentTest, AWrongValueIsRefusedWithoutItsPassword) {
+TEST(ProxyEnvironmentTest, AnInvalidProxyUrlIsRefusedWithoutRevealingItsPassword) {
   const std::string error = proxyFor("https://a", {{"HTTPS_PROXY", "ftp://user:SECRET@p"}});
   EXPECT_THAT(error, HasSubstr("HTTPS_PROXY: must start with http://"));
   EXPECT_THAT(error, Not(HasSubstr("SECRET")));
@@ -100,7 +101,7 @@ TEST(ProxyEnvironmentTest, AWrongValueIsRefusedWithoutItsPassword) {
               HasSubstr("https_proxy: https proxies are not supported"));
 }
 
-TEST(ProxyEnvironmentTest, AKubeconfigWithoutProxyUrlUsesIt) {
+TEST(ProxyEnvironmentTest, TheEnvironmentAppliesIfTheKubeconfigHasNoProxyUrl) {
   TempFolder folder;
   const auto fileOf = [&](const std::string& cluster) {
     return folder.write("config",
@@ -120,7 +121,7 @@ TEST(ProxyEnvironmentTest, AKubeconfigWithoutProxyUrlUsesIt) {
   EXPECT_EQ(by_variable->endpoint.proxy_url, "http://p:1");
 }
 
-TEST(ProxyEnvironmentTest, TheServiceAccountOfAPodUsesNone) {
+TEST(ProxyEnvironmentTest, InClusterConfigIgnoresProxyVariables) {
   TempFolder folder;
   const std::string account = "var/run/secrets/kubernetes.io/serviceaccount/";
   folder.write(account + "token", "t");

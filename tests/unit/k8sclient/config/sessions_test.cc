@@ -1,4 +1,5 @@
-// Credentials over time: tokens, authorities and certificates that rotate on disk, and plugins.
+// Tests how credentials are refreshed: tokens, CA bundles and client certificates that rotate on
+// disk, and credentials from exec plugins.
 #include "k8sclient/config/sessions.h"
 
 #include <gmock/gmock.h>
@@ -91,7 +92,8 @@ TEST_F(SessionsTest, ARefusedTokenIsReadAgainUnlessItIsNewerThanTheRequest) {
   clock_.advance(seconds(1));
   sessions->unauthorized(started);
   EXPECT_EQ(authorizationOf(*sessionOf(*sessions)), "Bearer two");
-  // A second refusal of a request that was under way since before the re-read changes nothing.
+  // The token was already reloaded after this request started, so a second 401 does not reload it
+  // again.
   folder_.write("token", "three");
   sessions->unauthorized(started);
   EXPECT_EQ(authorizationOf(*sessionOf(*sessions)), "Bearer two");
@@ -116,7 +118,7 @@ TEST_F(SessionsTest, ATokenFileThatVanishesOrEmptiesKeepsTheOldToken) {
       << "failures are tried again soon";
 }
 
-TEST_F(SessionsTest, WhatIsMissingAtTheStartIsAnError) {
+TEST_F(SessionsTest, OpenFailsIfACredentialFileIsMissing) {
   ClientConfig with = config();
   with.token_file = folder_.path("none");
   EXPECT_FALSE(ConfigSessions::open(with, clock_));
@@ -174,7 +176,7 @@ TEST_F(SessionsTest, SeveralGroupsReachTheServerAsSeveralHeaders) {
   EXPECT_EQ(server.requests().at(0).headerCount("impersonate-group"), 2);
 }
 
-TEST_F(SessionsTest, ARotatedAuthorityMakesNewConnectionsAndABrokenOneIsIgnored) {
+TEST_F(SessionsTest, ARotatedCaCausesNewConnectionsAndABrokenCaIsIgnored) {
   testing::ServerOptions options;
   options.tls = ca_.server({"127.0.0.1"});
   ScriptedServer server(options);
@@ -227,7 +229,8 @@ TEST_F(SessionsTest, ARotatedClientCertificateIsUsedByNewConnections) {
   request.target = "/";
   ASSERT_TRUE(sessionOf(*sessions)->calls->send(request, seconds(20), {}));
   EXPECT_EQ(server.requests().back().client, "one");
-  // Only one of the two files is new yet: the pair does not match and the old one stays.
+  // Only the certificate has been replaced so far. It does not match the key, so the old pair stays
+  // in use.
   folder_.write("tls.crt", two.cert_pem);
   clock_.advance(seconds(61));
   ASSERT_TRUE(sessionOf(*sessions)->calls->send(request, seconds(20), {}));
@@ -238,7 +241,7 @@ TEST_F(SessionsTest, ARotatedClientCertificateIsUsedByNewConnections) {
   EXPECT_EQ(server.requests().back().client, "two");
 }
 
-TEST_F(SessionsTest, APluginIsAskedOnceAndAgainBeforeItsTokenExpires) {
+TEST_F(SessionsTest, APluginsTokenIsCachedUntilShortlyBeforeItExpires) {
   // ManualClock starts at 2023-11-14T22:13:20Z.
   ClientConfig with =
       execConfig("echo run >> " + folder_.path("runs") + "\ncat " + folder_.path("answer"));
@@ -283,10 +286,10 @@ TEST_F(SessionsTest, RefusedRequestsShareOneRunOfThePlugin) {
   EXPECT_EQ(authorizationOf(*sessionOf(*sessions)), "Bearer old");
   folder_.remove("go");
   folder_.write("answer", credential("new"));
-  clock_.advance(seconds(10));  // a plugin is not run again at once
+  clock_.advance(seconds(10));  // Wait out the minimum interval between plugin runs.
   const base::SteadyTime started = clock_.now();
   clock_.advance(seconds(1));
-  // Two requests came back with 401 before either asked for a new session.
+  // Two requests get a 401 before either of them asks for a new session.
   sessions->unauthorized(started);
   sessions->unauthorized(started);
   const auto ask = [&] { return authorizationOf(*sessionOf(*sessions)); };
@@ -301,7 +304,7 @@ TEST_F(SessionsTest, RefusedRequestsShareOneRunOfThePlugin) {
   EXPECT_EQ(second.get(), "Bearer new");
 }
 
-TEST_F(SessionsTest, APluginThatFailsIsAnErrorOnceItsTokenHasExpiredAndIsNotRunForEveryRequest) {
+TEST_F(SessionsTest, AFailingPluginIsRateLimitedAndCausesErrorsOnlyAfterItsTokenExpires) {
   ClientConfig with =
       execConfig("echo run >> " + folder_.path("runs") + "\ncat " + folder_.path("answer"));
   folder_.write("answer", credential("one", "2023-11-14T22:23:20Z"));
@@ -322,7 +325,7 @@ TEST_F(SessionsTest, APluginThatFailsIsAnErrorOnceItsTokenHasExpiredAndIsNotRunF
   EXPECT_EQ(authorizationOf(*sessionOf(*sessions)), "Bearer two");
 }
 
-TEST_F(SessionsTest, APluginMayGiveACertificateAndANewOneReconnects) {
+TEST_F(SessionsTest, ANewCertificateFromAPluginCausesNewConnections) {
   testing::ServerOptions options;
   options.tls = ca_.server({"127.0.0.1"});
   options.client_ca_pem = ca_.pem();
@@ -360,9 +363,9 @@ TEST_F(SessionsTest, APluginMayGiveACertificateAndANewOneReconnects) {
   EXPECT_EQ(server.requests().back().client, "two");
 }
 
-// What is cut or joined badly on the disk is no reason to trust everybody, nor to send an old
-// token.
-TEST_F(SessionsTest, ABrokenAuthorityKeepsTheOldOneAndNotTheOldToken) {
+// A truncated or corrupt CA file must neither disable verification nor prevent the token from being
+// refreshed.
+TEST_F(SessionsTest, ABrokenCaFileKeepsTheOldCaAndStillRefreshesTheToken) {
   folder_.write("ca.crt", ca_.pem());
   folder_.write("token", "one");
   ClientConfig config = this->config();
@@ -382,10 +385,11 @@ TEST_F(SessionsTest, ABrokenAuthorityKeepsTheOldOneAndNotTheOldToken) {
   EXPECT_FALSE(first->replaced.stop_requested());
 }
 
-TEST_F(SessionsTest, APersonIsAskedAgainOnlyOnceTheTokenHasExpired) {
+TEST_F(SessionsTest, AnInteractivePluginRunsAgainOnlyAfterItsTokenExpires) {
   ClientConfig with = execConfig("cat " + folder_.path("answer"));
   with.exec->attended = true;
-  folder_.write("answer", credential("one", "2023-11-14T22:14:00Z"));  // in 40 s
+  // The token expires in 40 seconds.
+  folder_.write("answer", credential("one", "2023-11-14T22:14:00Z"));
   const auto sessions = open(with);
   EXPECT_EQ(authorizationOf(*sessionOf(*sessions)), "Bearer one");
   folder_.write("answer", credential("two"));

@@ -1,4 +1,4 @@
-// TempFolder: a folder of its own for one test, gone afterwards.
+// A temporary directory for one test. The destructor deletes it.
 #pragma once
 
 #include <filesystem>
@@ -21,7 +21,8 @@ class TempFolder {
   TempFolder& operator=(const TempFolder&) = delete;
 
   [[nodiscard]] std::string path(const std::string& name) const { return path_ + "/" + name; }
-  // Writes a file (folders are made) the way kubelet does: complete before it gets its name.
+  // Writes a file atomically by renaming it, as the kubelet does, and creates missing directories.
+  // Returns the file's path.
   std::string write(const std::string& name, const std::string& text) const {
     const std::string to = path(name);
     std::filesystem::create_directories(std::filesystem::path(to).parent_path());
@@ -29,7 +30,7 @@ class TempFolder {
     std::filesystem::rename(to + ".new", to);
     return to;
   }
-  // An executable shell script.
+  // Writes an executable shell script, and returns its path.
   std::string script(const std::string& name, const std::string& body) const {
     const std::string to = write(name, "#!/bin/sh\n" + body);
     std::filesystem::permissions(to, std::filesystem::perms::owner_all);

@@ -23,7 +23,7 @@ using testing::makeCall;
 using ::testing::UnorderedElementsAre;
 using Submitted = CallDispatcher::Submitted;
 
-// What happened, from any thread, with a way to wait for it.
+// Records lines from any thread, and lets the test wait for them.
 class Journal {
  public:
   void add(std::string line) {
@@ -54,7 +54,8 @@ class CallDispatcherTest : public ::testing::Test {
                                             std::vector<std::string>{kBindCall, kStatusPatchCall},
                                             clock_, base::nullMetricSink());
   }
-  // A write that notes "run x" when sent and "x executed|superseded|abandoned" when finished.
+  // Returns a call that records "run <name>" when it is sent, and "<name> executed", "<name>
+  // superseded" or "<name> abandoned" when it finishes.
   std::unique_ptr<ObjectCall> write(const std::string& name, const std::string& object, bool bind,
                                     const base::Status& status = {}) {
     return makeCall({object, bind ? kBindCall : kStatusPatchCall,
@@ -71,7 +72,7 @@ class CallDispatcherTest : public ::testing::Test {
                                     (result.ok() ? "" : " " + result.message()));
                      }});
   }
-  // A write that is under way until `release_` is given.
+  // Returns a call that blocks until the test calls openGate() or stops the dispatcher.
   std::unique_ptr<ObjectCall> blocking(const std::string& name, const std::string& object,
                                        bool bind) {
     return makeCall(
@@ -109,7 +110,7 @@ TEST_F(CallDispatcherTest, SendsAndReportsTheResult) {
   EXPECT_THAT(journal_.waitFor(4), ElementsAre("run a", "a executed", "run b", "b executed taken"));
 }
 
-TEST_F(CallDispatcherTest, NewerPatchSupersedesTheOneThatWaits) {
+TEST_F(CallDispatcherTest, NewerPatchSupersedesAQueuedPatch) {
   auto dispatcher = make(1);
   EXPECT_EQ(dispatcher->submit(write("old", "u1", false)), Submitted::kQueued);
   EXPECT_EQ(dispatcher->submit(write("new", "u1", false)), Submitted::kQueued);
@@ -118,7 +119,8 @@ TEST_F(CallDispatcherTest, NewerPatchSupersedesTheOneThatWaits) {
   EXPECT_THAT(journal_.waitFor(3), ElementsAre("old superseded", "run new", "new executed"));
 }
 
-// Whoever submits may be the one who reads what finished() has to say.
+// The submitting thread may also be the one that consumes the results, so calling finished() on it
+// could deadlock.
 TEST_F(CallDispatcherTest, FinishedIsNeverCalledOnTheThreadThatSubmits) {
   auto dispatcher = make(1);
   std::atomic<bool> told{false};
@@ -149,7 +151,7 @@ TEST_F(CallDispatcherTest, BindOverridesAWaitingPatch) {
   EXPECT_THAT(journal_.waitFor(3), ElementsAre("patch superseded", "run bind", "bind executed"));
 }
 
-TEST_F(CallDispatcherTest, WaitingBindsGoFirstAndLeaveTheOthersATurn) {
+TEST_F(CallDispatcherTest, BindsAreSentFirstWithoutStarvingPatches) {
   auto dispatcher = make(1);
   for (const char* name : {"p1", "p2"}) {
     EXPECT_EQ(dispatcher->submit(write(name, name, false)), Submitted::kQueued);
@@ -165,7 +167,7 @@ TEST_F(CallDispatcherTest, WaitingBindsGoFirstAndLeaveTheOthersATurn) {
   EXPECT_THAT(sent, ElementsAre("b1", "b2", "b3", "b4", "p1", "b5", "p2"));
 }
 
-TEST_F(CallDispatcherTest, ABindThatOverridesAPatchTakesAPlaceAmongBinds) {
+TEST_F(CallDispatcherTest, ABindThatOverridesAPatchIsSentWithBindPriority) {
   auto dispatcher = make(1);
   for (const char* name : {"u1", "u2", "u3"}) {
     EXPECT_EQ(dispatcher->submit(write(std::string("patch ") + name, name, false)),
@@ -190,7 +192,7 @@ TEST_F(CallDispatcherTest, PatchIsSkippedWhileABindWaitsOrIsUnderWay) {
   EXPECT_THAT(journal_.waitFor(2), ElementsAre("run bind", "bind executed"));
 }
 
-TEST_F(CallDispatcherTest, OneWriteOfAnObjectAtATimeAndTheNextWaitsBehindIt) {
+TEST_F(CallDispatcherTest, CallsForTheSameObjectAreSentOneAtATime) {
   auto dispatcher = make(4);
   dispatcher->start();
   EXPECT_EQ(dispatcher->submit(blocking("patch", "u1", false)), Submitted::kQueued);
@@ -205,7 +207,7 @@ TEST_F(CallDispatcherTest, OneWriteOfAnObjectAtATimeAndTheNextWaitsBehindIt) {
   EXPECT_THAT(lines, ::testing::IsSupersetOf({"patch executed", "run bind", "bind executed"}));
 }
 
-TEST_F(CallDispatcherTest, FollowUpFromACompletionIsTaken) {
+TEST_F(CallDispatcherTest, ACompletionCallbackCanSubmitAnotherCall) {
   auto dispatcher = make(1);
   std::atomic<int> follow_up{-1};
   EXPECT_EQ(dispatcher->submit(makeCall(
@@ -220,7 +222,7 @@ TEST_F(CallDispatcherTest, FollowUpFromACompletionIsTaken) {
   EXPECT_EQ(follow_up, static_cast<int>(Submitted::kQueued));
 }
 
-TEST_F(CallDispatcherTest, RefusesWhenTooManyWaitButStillMerges) {
+TEST_F(CallDispatcherTest, AFullQueueRefusesNewCallsButAcceptsReplacements) {
   auto dispatcher = make(1, 2);
   EXPECT_EQ(dispatcher->submit(write("a", "u1", false)), Submitted::kQueued);
   EXPECT_EQ(dispatcher->submit(write("b", "u2", false)), Submitted::kQueued);
@@ -229,7 +231,7 @@ TEST_F(CallDispatcherTest, RefusesWhenTooManyWaitButStillMerges) {
   EXPECT_EQ(dispatcher->pending(), 2U);
 }
 
-TEST_F(CallDispatcherTest, NewerWriteTakesOverWhatTheOlderSaid) {
+TEST_F(CallDispatcherTest, NewerCallMergesTheContentOfTheCallItSupersedes) {
   class Patch final : public ObjectCall {
    public:
     Patch(Journal& journal, std::string condition, std::string nomination)
@@ -260,7 +262,7 @@ TEST_F(CallDispatcherTest, NewerWriteTakesOverWhatTheOlderSaid) {
   EXPECT_THAT(journal_.waitFor(1), ElementsAre("second+node-7"));
 }
 
-TEST_F(CallDispatcherTest, StopSendsWhatWaits) {
+TEST_F(CallDispatcherTest, StopSendsTheQueuedCalls) {
   auto dispatcher = make(1);
   for (int i = 0; i < 20; ++i) {
     const std::string id = std::to_string(i);
@@ -272,7 +274,7 @@ TEST_F(CallDispatcherTest, StopSendsWhatWaits) {
   EXPECT_EQ(dispatcher->submit(write("late", "u", true)), Submitted::kStopped);
 }
 
-TEST_F(CallDispatcherTest, StopAtItsLimitCancelsAndAbandons) {
+TEST_F(CallDispatcherTest, StopCancelsRunningCallsAndAbandonsQueuedOnesAfterItsTimeout) {
   auto dispatcher = make(1);
   dispatcher->start();
   EXPECT_EQ(dispatcher->submit(blocking("stuck", "u1", true)), Submitted::kQueued);
@@ -285,8 +287,8 @@ TEST_F(CallDispatcherTest, StopAtItsLimitCancelsAndAbandons) {
   EXPECT_EQ(dispatcher->pending(), 0U);
 }
 
-// Many submitters, senders and objects: every accepted write ends exactly once, and no two writes
-// of one object overlap.
+// With many submitters, senders and objects, every accepted call finishes exactly once, and calls
+// for the same object never overlap.
 TEST_F(CallDispatcherTest, EveryAcceptedCallEndsOnceUnderLoad) {
   constexpr int kObjects = 8;
   auto dispatcher = make(4, 1000);
@@ -320,7 +322,7 @@ TEST_F(CallDispatcherTest, EveryAcceptedCallEndsOnceUnderLoad) {
   EXPECT_FALSE(overlapped);
 }
 
-TEST_F(CallDispatcherTest, WhatWaitsCanBeTakenBackWhatIsUnderWayCannot) {
+TEST_F(CallDispatcherTest, QueuedCallsCanBeCancelledButRunningCallsCannot) {
   auto dispatcher = make(1);
   dispatcher->start();
   ASSERT_EQ(dispatcher->submit(blocking("first", "a", true)), Submitted::kQueued);

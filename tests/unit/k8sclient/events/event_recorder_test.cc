@@ -1,4 +1,4 @@
-// The recorder's threads and queue.
+// Tests the worker threads and the queue of EventRecorder.
 #include "k8sclient/events/event_recorder.h"
 
 #include <gmock/gmock.h>
@@ -41,7 +41,7 @@ class EventRecorderTest : public ::testing::Test {
   std::unique_ptr<EventRecorder> recorder_;
 };
 
-TEST_F(EventRecorderTest, WritesOverTheFastLane) {
+TEST_F(EventRecorderTest, EventsAreWrittenWithTheFastTransport) {
   answerEverything();
   make();
   recorder_->start();
@@ -53,7 +53,7 @@ TEST_F(EventRecorderTest, WritesOverTheFastLane) {
   EXPECT_THAT(call.body, HasSubstr("Successfully assigned ns/a to n1"));
 }
 
-TEST_F(EventRecorderTest, SecondLikeEventIsAMergePatch) {
+TEST_F(EventRecorderTest, RepeatedEventIsSentAsAMergePatch) {
   answerEverything();
   make();
   recorder_->start();
@@ -72,7 +72,7 @@ TEST_F(EventRecorderTest, NeverBlocksAndDropsWhenTheQueueIsFull) {
   options.workers = 1;
   make(options);
   recorder_->start();
-  // The script is empty: the first write hangs until it is stopped.
+  // No response is scripted, so the first write hangs until the recorder is stopped.
   recorder_->record(scheduled("first"));
   ASSERT_TRUE(api_.waitForCalls(1));
   int taken = 0;
@@ -99,7 +99,7 @@ TEST_F(EventRecorderTest, FailedWriteIsTriedAgainAfterTenSeconds) {
   EXPECT_TRUE(api_.waitForCalls(2));
 }
 
-TEST_F(EventRecorderTest, HangingWriteHoldsUpNoOther) {
+TEST_F(EventRecorderTest, HangingWriteDoesNotBlockOtherEvents) {
   api_.handle([](const AskedCall&, const std::stop_token& stop) -> Answer {
     std::mutex mutex;
     std::condition_variable_any never;
@@ -116,7 +116,7 @@ TEST_F(EventRecorderTest, HangingWriteHoldsUpNoOther) {
   EXPECT_TRUE(api_.waitForCalls(21));
 }
 
-TEST_F(EventRecorderTest, StopLetsQueuedEventsOut) {
+TEST_F(EventRecorderTest, StopFlushesQueuedEvents) {
   answerEverything();
   make();
   for (int i = 0; i < 50; ++i) recorder_->record(scheduled("p" + std::to_string(i)));

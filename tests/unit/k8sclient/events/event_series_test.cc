@@ -1,4 +1,5 @@
-// Which records become writes, and when. Pure: the test is the clock.
+// Tests which recorded events are written to the API server, and when. The tests pass the time
+// explicitly, so no threads are involved.
 #include "k8sclient/events/event_series.h"
 
 #include <gmock/gmock.h>
@@ -33,7 +34,7 @@ EventRecord failedScheduling(const std::string& pod = "web-0") {
 class EventSeriesTest : public ::testing::Test {
  protected:
   void observe(const EventRecord& record) { book_.observe(record, now_, wall()); }
-  // Performs all writes that are due; what they were, as lines.
+  // Completes all writes that are due with `result`, and returns one line that describes each.
   std::vector<std::string> writes(Result result = Result::kWritten) {
     std::vector<std::string> lines;
     while (const auto write = book_.takeWrite(now_)) {
@@ -58,7 +59,7 @@ class EventSeriesTest : public ::testing::Test {
   EventWrite last_;
 };
 
-TEST_F(EventSeriesTest, FirstIsCreatedWithEveryFieldTheServerDemands) {
+TEST_F(EventSeriesTest, FirstEventIsCreatedWithAllRequiredFields) {
   observe(failedScheduling());
   EXPECT_THAT(writes(), ElementsAre("create"));
   EXPECT_EQ(last_.path, "/apis/events.k8s.io/v1/namespaces/ns/events");
@@ -80,7 +81,7 @@ TEST_F(EventSeriesTest, FirstIsCreatedWithEveryFieldTheServerDemands) {
   EXPECT_FALSE(event.contains("related"));
 }
 
-TEST_F(EventSeriesTest, SecondIsPatchedAndLaterOnesAreOnlyCounted) {
+TEST_F(EventSeriesTest, FirstRepeatIsPatchedAndLaterRepeatsAreOnlyCounted) {
   observe(failedScheduling());
   writes();
   pass(seconds(10));
@@ -95,7 +96,7 @@ TEST_F(EventSeriesTest, SecondIsPatchedAndLaterOnesAreOnlyCounted) {
   }
 }
 
-TEST_F(EventSeriesTest, IdleSeriesEndsWithItsLastCount) {
+TEST_F(EventSeriesTest, FinalCountIsWrittenWhenASeriesBecomesIdle) {
   for (int i = 0; i < 5; ++i) {
     observe(failedScheduling());
     writes();
@@ -128,7 +129,7 @@ TEST_F(EventSeriesTest, LiveSeriesIsRefreshedEveryHalfHour) {
   EXPECT_THAT(all, ElementsAre("create", "patch count 2", "patch count 31", "patch count 61"));
 }
 
-TEST_F(EventSeriesTest, NoteDoesNotSplitASeriesAndEverythingElseDoes) {
+TEST_F(EventSeriesTest, AChangeInAnyFieldButTheNoteStartsANewSeries) {
   struct Case {
     const char* name;
     void (*change)(EventRecord&);
@@ -168,7 +169,7 @@ TEST_F(EventSeriesTest, RepeatDuringTheCreateIsPatchedAfterIt) {
   EXPECT_THAT(writes(), ElementsAre("patch count 3"));
 }
 
-TEST_F(EventSeriesTest, RepeatBeforeTheCreateIsPartOfIt) {
+TEST_F(EventSeriesTest, RepeatBeforeTheCreateIsIncludedInItsCount) {
   observe(failedScheduling());
   observe(failedScheduling());
   EXPECT_THAT(writes(), ElementsAre("create count 2"));
@@ -186,7 +187,7 @@ TEST_F(EventSeriesTest, PatchOfAnExpiredEventCreatesItAgain) {
   EXPECT_THAT(writes(), ElementsAre("create count 2"));
 }
 
-TEST_F(EventSeriesTest, CreateWhoseAnswerWasLostIsFoundToExist) {
+TEST_F(EventSeriesTest, RetriedCreateCountsAsWrittenIfTheEventAlreadyExists) {
   observe(failedScheduling());
   EXPECT_THAT(writes(Result::kFailed), ElementsAre("create"));
   pass(seconds(13));
@@ -225,7 +226,7 @@ TEST_F(EventSeriesTest, CreateInAMissingNamespaceIsDropped) {
   EXPECT_EQ(book_.size(), 0U);
 }
 
-TEST_F(EventSeriesTest, OneObjectMayCauseABurstAndThenOneWriteInFiveMinutes) {
+TEST_F(EventSeriesTest, EachObjectIsLimitedToABurstAndThenOneWriteInFiveMinutes) {
   const auto different = [](int i) {
     EventRecord record = failedScheduling();
     record.reason += std::to_string(i);
@@ -246,9 +247,9 @@ TEST_F(EventSeriesTest, OneObjectMayCauseABurstAndThenOneWriteInFiveMinutes) {
   EXPECT_THAT(writes(), ElementsAre("create"));
 }
 
-// A pod that cannot be placed, retried every ten seconds for three days with its status changing
-// (a new resourceVersion) each time.
-TEST_F(EventSeriesTest, HopelessPodDoesNotFloodTheServer) {
+// An unschedulable pod is retried every ten seconds for three days. Its status changes each time,
+// so every event refers to a new resourceVersion.
+TEST_F(EventSeriesTest, PermanentlyUnschedulablePodDoesNotFloodTheServer) {
   std::size_t written = 0;
   for (int i = 0; i < 3 * 24 * 360; ++i) {
     EventRecord record = failedScheduling();
@@ -272,7 +273,7 @@ TEST_F(EventSeriesTest, MemoryIsBoundedAndTheOldestIsDroppedFirst) {
   EXPECT_EQ(book.counts().forgotten, 90U) << "none of them had been written";
 }
 
-TEST_F(EventSeriesTest, SeriesForgottenDuringItsWriteDoesNoHarm) {
+TEST_F(EventSeriesTest, FinishingTheWriteOfADroppedSeriesIsIgnored) {
   EventSeriesOptions options;
   options.max_series = 1;
   EventSeriesBook book(options, 1);
@@ -292,7 +293,7 @@ TEST_F(EventSeriesTest, RecordWithoutARequiredFieldIsDropped) {
   EXPECT_EQ(book_.counts().invalid, 1U);
 }
 
-TEST_F(EventSeriesTest, EventsOfClusterScopedObjectsGoToDefault) {
+TEST_F(EventSeriesTest, EventsOfClusterScopedObjectsGoToTheDefaultNamespace) {
   EventRecord record = failedScheduling();
   record.regarding = {"Node", "v1", "", "n1", "uid", ""};
   observe(record);
@@ -316,7 +317,7 @@ TEST_F(EventSeriesTest, NamesAreUniqueAndValid) {
   EXPECT_THAT(fallback, ::testing::MatchesRegex("[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-.*"));
 }
 
-TEST(EventJsonTest, NoteIsCutAtTheLimitOfTheServerOnACharacterBorder) {
+TEST(EventJsonTest, NoteIsTruncatedToTheServersLimitWithoutSplittingACharacter) {
   struct Case {
     std::string note;
     std::size_t want;
@@ -325,7 +326,8 @@ TEST(EventJsonTest, NoteIsCutAtTheLimitOfTheServerOnACharacterBorder) {
       {std::string(1024, 'x'), 1024},
       {std::string(1025, 'x'), 1024},
       {std::string(100'000, 'x'), 1024},
-      {std::string(1019, 'x') + "\u00e9\u00e9\u00e9\u00e9", 1023},  // two bytes across the cut
+      // The cut would split a character.
+      {std::string(1019, 'x') + "\u00e9\u00e9\u00e9\u00e9", 1023},
       {"", 0},
   };
   for (const Case& c : cases) {
@@ -335,7 +337,7 @@ TEST(EventJsonTest, NoteIsCutAtTheLimitOfTheServerOnACharacterBorder) {
   }
 }
 
-TEST(EventJsonTest, SubdomainNamesAreTheServersOwn) {
+TEST(EventJsonTest, DnsSubdomainsAreValidatedAsByTheApiServer) {
   for (const char* good : {"a", "web-0.17a", "0", "a.b-c.d"}) {
     EXPECT_TRUE(isDnsSubdomain(good)) << good;
   }
@@ -346,7 +348,7 @@ TEST(EventJsonTest, SubdomainNamesAreTheServersOwn) {
   }
 }
 
-TEST(EventJsonTest, HostileTextStaysInsideItsString) {
+TEST(EventJsonTest, SpecialCharactersInTheNoteAreEscaped) {
   EventRecord record = failedScheduling();
   record.note = "quote \" backslash \\ newline \n and bad utf8 \xff";
   const auto event = nlohmann::json::parse(encodeEvent(record, "n", {}, std::nullopt));

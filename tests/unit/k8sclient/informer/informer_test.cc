@@ -1,4 +1,5 @@
-// The informer: changes arrive in order, the first list is marked, and health says what is missing.
+// Tests that the informer delivers changes in order, marks those of the initial list, and reports
+// why it has not synced.
 #include "k8sclient/informer/informer.h"
 
 #include "unit/k8sclient/watch/reflector_fixture.h"
@@ -53,7 +54,7 @@ TEST_F(InformerTest, ReportsEveryChangeInOrderAndMarksTheFirstList) {
   EXPECT_EQ(informer_->cache().size(), 1U);
 }
 
-TEST_F(InformerTest, SaysWhyThereIsNoFirstList) {
+TEST_F(InformerTest, SyncedReportsTheErrorOfTheInitialList) {
   api_.fail(testing::apiError(403, "Forbidden", "no right to list pods"));
   open();
   informer_->start();
@@ -80,7 +81,7 @@ class ClosedDoor final : public ReflectorSink<kubeapi::Pod> {
   ReflectorSink<kubeapi::Pod>& cache_;
 };
 
-TEST_F(InformerTest, AFilterStandsBeforeTheCache) {
+TEST_F(InformerTest, AFilterCanKeepObjectsOutOfTheCache) {
   api_.answer(listJson("10", {podJson("a", "5")}))
       .stream({eventLine("ADDED", podJson("b", "11"))})
       .silentStream();

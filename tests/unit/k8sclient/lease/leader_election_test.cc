@@ -1,4 +1,5 @@
-// The shell around LeaseMachine: threads, callbacks, deadlines, release.
+// Tests LeaderElector, which runs LeaseMachine: its threads, callbacks and deadlines, and the
+// release of the Lease.
 #include "k8sclient/lease/leader_election.h"
 
 #include <gmock/gmock.h>
@@ -27,8 +28,8 @@ LeaseOptions leaseOptions(const std::string& identity) {
   return options;
 }
 
-// One elector on a thread of its own; the "work" waits until it is stopped, and then, if told so,
-// until it is let go.
+// Runs one elector on its own thread. The leader's work blocks until it is stopped. After
+// holdWork(true), it keeps blocking until holdWork(false).
 class Replica {
  public:
   Replica(LeaseServer& server, base::Clock& clock, const std::string& identity)
@@ -86,12 +87,14 @@ class Replica {
   std::condition_variable_any changed_;
   std::vector<std::string> events_;
   bool hold_ = false;
-  std::jthread thread_;  // last: ends before the rest goes
+  // Declared last, so that the thread is joined before the other members are destroyed.
+  std::jthread thread_;
 };
 
 class LeaderElectionTest : public ::testing::Test {
  protected:
-  // Lets `time` pass in small steps, each once the electors sleep again.
+  // Advances the clock by `time` in small steps. Before each step, it waits until the electors
+  // sleep.
   void pass(base::Duration time, int sleepers) {
     for (base::Duration done{}; done < time; done += milliseconds(500)) {
       ASSERT_TRUE(clock_.waitForSleepers(sleepers));
@@ -102,7 +105,7 @@ class LeaderElectionTest : public ::testing::Test {
   LeaseServer server_;
 };
 
-TEST_F(LeaderElectionTest, LeadsWorksAndReleasesOnStop) {
+TEST_F(LeaderElectionTest, LeaderRunsItsWorkAndReleasesTheLeaseOnStop) {
   Replica a(server_, clock_, "a");
   EXPECT_FALSE(a.elector().isLeader());
   a.start();
@@ -116,7 +119,7 @@ TEST_F(LeaderElectionTest, LeadsWorksAndReleasesOnStop) {
   EXPECT_FALSE(a.elector().isLeader());
 }
 
-TEST_F(LeaderElectionTest, SaysWhyNoLeaseCanBeMade) {
+TEST_F(LeaderElectionTest, LogsOnceWhyTheLeaseCannotBeCreated) {
   server_.refuseToCreate(
       testing::apiError(404, "NotFound", "namespaces \"kube-system\" not found"));
   ::testing::internal::CaptureStderr();
@@ -161,7 +164,7 @@ TEST_F(LeaderElectionTest, GivesUpWhenItCannotRenewWithinTheDeadline) {
   EXPECT_EQ(server_.get()->holder, "a") << "what cannot be written is not released";
 }
 
-TEST_F(LeaderElectionTest, OneFailedRenewalIsNotTheEnd) {
+TEST_F(LeaderElectionTest, KeepsLeadingAfterRenewalsFailBriefly) {
   Replica a(server_, clock_, "a");
   a.start();
   ASSERT_TRUE(a.waitFor("work begins"));
@@ -179,7 +182,7 @@ TEST_F(LeaderElectionTest, LosesAtOnceWhenAnotherHoldsTheLease) {
   auto stolen = *server_.get();
   stolen.holder = "b";
   server_.put(stolen);
-  pass(seconds(2), 1);  // the next renewal
+  pass(seconds(2), 1);  // Advance to the next renewal.
   EXPECT_TRUE(a.waitFor("onLost"));
   a.join();
   EXPECT_EQ(server_.get()->holder, "b");
@@ -202,14 +205,14 @@ TEST_F(LeaderElectionTest, SuccessorTakesOverSoonAfterARelease) {
   EXPECT_LE(clock_.now() - released, seconds(5)) << "not a whole lease of 15 s";
 }
 
-// A candidate does not sleep past the end of a silent holder's time: from the last change that it
-// saw to its own leadership pass one lease and a tenth of a retry, not a lease and a whole retry.
-TEST(LeaderElectionTakeover, DeadLeaderIsReplacedAsSoonAsItsTimeIsOver) {
+// A candidate wakes up when the Lease of a dead leader expires. It takes over within the lease
+// duration plus a tenth of the retry period, instead of waiting for a whole retry period.
+TEST(LeaderElectionTakeover, DeadLeaderIsReplacedAsSoonAsItsLeaseExpires) {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     LeaseServer server;
     testing::ScriptedApiClient api;
     testing::SteppingClock clock;
-    std::optional<base::SteadyTime> led;  // when the record was first written
+    std::optional<base::SteadyTime> led;  // The time of the candidate's first update.
     api.otherwise([&, serve = server.handler()](const auto& call, const auto& token) {
       if (call.verb == "PUT" && !led) led = clock.now();
       return serve(call, token);
@@ -246,7 +249,7 @@ TEST_F(LeaderElectionTest, KeepsTheLeaseUntilTheWorkHasEnded) {
   EXPECT_EQ(server_.get()->holder, "");
 }
 
-TEST_F(LeaderElectionTest, StopWhileWaitingTakesNothing) {
+TEST_F(LeaderElectionTest, StoppingACandidateLeavesTheLeaseWithItsHolder) {
   kubeapi::Lease held;
   held.holder = "other";
   held.duration_seconds = 15;
@@ -260,18 +263,18 @@ TEST_F(LeaderElectionTest, StopWhileWaitingTakesNothing) {
   EXPECT_EQ(server_.get()->holder, "other");
 }
 
-TEST_F(LeaderElectionTest, ReleaseGoesThroughAConflict) {
+TEST_F(LeaderElectionTest, ReleaseSucceedsDespiteAConflict) {
   Replica a(server_, clock_, "a");
   a.start();
   ASSERT_TRUE(a.waitFor("work begins"));
   ASSERT_TRUE(clock_.waitForSleepers(1));
-  server_.put(*server_.get());  // touched by somebody: a new version
+  server_.put(*server_.get());  // Another client updates the Lease, which changes its version.
   a.requestStop();
   a.join();
   EXPECT_EQ(server_.get()->holder, "");
 }
 
-TEST_F(LeaderElectionTest, CallsAreBoundedSoThatOneCannotCostTheLease) {
+TEST_F(LeaderElectionTest, CallsTimeOutWellBeforeTheRenewDeadline) {
   Replica a(server_, clock_, "a");
   a.start();
   ASSERT_TRUE(a.waitFor("work begins"));
@@ -283,7 +286,7 @@ TEST_F(LeaderElectionTest, CallsAreBoundedSoThatOneCannotCostTheLease) {
 }
 
 TEST_F(LeaderElectionTest, CheckFailsWhenRenewalHangs) {
-  // The call never comes back; the clock goes on.
+  // The renewal call never returns, while the clock keeps advancing.
   testing::ScriptedApiClient api;
   api.fail(testing::apiError(404, "NotFound"))
       .handle([this](const testing::AskedCall& call, const std::stop_token& stop) {
@@ -296,19 +299,20 @@ TEST_F(LeaderElectionTest, CheckFailsWhenRenewalHangs) {
   ASSERT_TRUE(api.waitForCalls(2));
   ASSERT_TRUE(clock_.waitForSleepers(1));
   clock_.advance(seconds(3));
-  ASSERT_TRUE(api.waitForCalls(3));  // hangs in its PUT
+  ASSERT_TRUE(api.waitForCalls(3));  // The third call is the PUT that hangs.
   EXPECT_TRUE(elector.check().ok());
   clock_.advance(seconds(40));
   EXPECT_FALSE(elector.check().ok());
-  // The release, which comes as soon as it is to stop, would hang as well: let it fail.
+  // Stopping releases the Lease. Make that call fail, because it would hang too.
   api.otherwise([](const testing::AskedCall&, const std::stop_token&) -> ApiResult<std::string> {
     return tl::unexpected(testing::unreachable());
   });
   stop.request_stop();
 }
 
-// Another one leads by then, whatever keeps the elector's thread from saying so.
-TEST_F(LeaderElectionTest, EndsThoughItsOwnThreadHangs) {
+// Another replica may take over after the deadline, so the loss must be reported even if the
+// elector's thread is stuck.
+TEST_F(LeaderElectionTest, ReportsLostLeadershipEvenIfTheElectorThreadHangs) {
   testing::ScriptedApiClient api;
   std::atomic<bool> released{false};
   api.otherwise([&](const testing::AskedCall& call, const std::stop_token& stop) {

@@ -1,4 +1,5 @@
-// The rules of leader election, with two candidates on clocks of their own and a server in between.
+// Tests the rules of leader election with two candidates that have separate clocks and share one
+// fake Lease server.
 #include "k8sclient/lease/lease_machine.h"
 
 #include <gmock/gmock.h>
@@ -15,7 +16,8 @@ using std::chrono::seconds;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-// One candidate: tries() runs a whole try against the server and remembers the verbs.
+// One candidate. tries() makes a full attempt to acquire or renew the Lease, and records the HTTP
+// methods that it used.
 class Candidate {
  public:
   Candidate(LeaseServer& server, const std::string& identity) : machine_(options(identity)) {
@@ -92,7 +94,7 @@ TEST_F(LeaseMachineTest, FirstCandidateCreatesTheLease) {
   EXPECT_EQ(server_.get()->transitions, 0);
 }
 
-TEST_F(LeaseMachineTest, NoLeaderTakesOffWhatOthersWriteToTheLease) {
+TEST_F(LeaseMachineTest, LeadersPreserveMetadataThatOthersAddToTheLease) {
   const std::vector<kubeapi::Lease::Member> annotations{{"annotations", R"({"team":"x"})"}};
   a_.tries();
   kubeapi::Lease marked = *server_.get();
@@ -112,7 +114,7 @@ TEST_F(LeaseMachineTest, NoLeaderTakesOffWhatOthersWriteToTheLease) {
   EXPECT_EQ(server_.get()->more_metadata, annotations);
 }
 
-TEST_F(LeaseMachineTest, LeaderRenewsWithOneBlindPutAndKeepsItsAcquireTime) {
+TEST_F(LeaseMachineTest, LeaderRenewsWithASinglePutAndKeepsItsAcquireTime) {
   a_.tries();
   const auto acquired = server_.get()->acquire_time;
   pass(seconds(2));
@@ -132,7 +134,7 @@ TEST_F(LeaseMachineTest, OtherCandidateWaitsWhileTheLeaseIsRenewed) {
   }
 }
 
-TEST_F(LeaseMachineTest, TakesOverAWholeLeaseAfterTheLastChangeItSaw) {
+TEST_F(LeaseMachineTest, CandidateTakesOverOneLeaseDurationAfterTheLastObservedChange) {
   a_.tries();
   pass(seconds(100));
   EXPECT_FALSE(b_.tries()) << "first sight of the record: its age is unknown";
@@ -145,7 +147,7 @@ TEST_F(LeaseMachineTest, TakesOverAWholeLeaseAfterTheLastChangeItSaw) {
   EXPECT_EQ(server_.get()->transitions, 1);
 }
 
-TEST_F(LeaseMachineTest, ClocksThatDifferByAnHourChangeNothing) {
+TEST_F(LeaseMachineTest, ClockSkewOfAnHourDoesNotAffectTheElection) {
   for (const int skew : {-1, 1}) {
     LeaseServer server;
     Candidate a(server, "a");
@@ -164,7 +166,7 @@ TEST_F(LeaseMachineTest, ClocksThatDifferByAnHourChangeNothing) {
   }
 }
 
-TEST_F(LeaseMachineTest, DurationOfTheRecordCountsNotOurs) {
+TEST_F(LeaseMachineTest, ExpiryUsesTheDurationStoredInTheLease) {
   kubeapi::Lease lease;
   lease.holder = "other";
   lease.duration_seconds = 60;
@@ -176,11 +178,11 @@ TEST_F(LeaseMachineTest, DurationOfTheRecordCountsNotOurs) {
   EXPECT_TRUE(a_.tries());
 }
 
-TEST_F(LeaseMachineTest, ConflictOnTakeoverIsLostUntilTheNextTurn) {
+TEST_F(LeaseMachineTest, ConflictDuringTakeoverEndsTheAttemptWithoutTheLease) {
   a_.tries();
   b_.tries();
   pass(seconds(16));
-  // Both find it expired; a third candidate is quicker between b's GET and PUT.
+  // Candidate b finds the Lease expired, but a third candidate takes it between b's GET and PUT.
   auto call = b_.machine().begin(b_.clock.now(), b_.clock.wallNow());
   EXPECT_EQ(call.kind, LeaseMachine::Call::Kind::kGet);
   const auto put = b_.machine().onAnswer(std::make_shared<const kubeapi::Lease>(*server_.get()),
@@ -191,10 +193,10 @@ TEST_F(LeaseMachineTest, ConflictOnTakeoverIsLostUntilTheNextTurn) {
   EXPECT_FALSE(b_.machine().held());
 }
 
-TEST_F(LeaseMachineTest, BlindPutThatConflictsReadsAndRenewsWhenStillOurs) {
+TEST_F(LeaseMachineTest, LeaderRereadsAndRenewsTheLeaseAfterAConflict) {
   a_.tries();
   auto touched = *server_.get();
-  server_.put(touched);  // somebody labelled the object: a new version, the same record
+  server_.put(touched);  // Another client writes the Lease, which changes only its version.
   pass(seconds(2));
   EXPECT_TRUE(a_.tries());
   EXPECT_THAT(a_.verbs, ElementsAre("PUT", "GET", "PUT"));
@@ -213,7 +215,7 @@ TEST_F(LeaseMachineTest, LeaderThatWasReplacedSeesItAtItsNextTry) {
   EXPECT_EQ(a_.machine().holder(), "b");
 }
 
-TEST_F(LeaseMachineTest, LeaderThatSleptTooLongDoesNotWriteBlindly) {
+TEST_F(LeaseMachineTest, LeaderReadsTheLeaseBeforeWritingIfItHasExpired) {
   a_.tries();
   pass(seconds(16));
   EXPECT_TRUE(a_.tries()) << "nobody took it";
@@ -226,7 +228,7 @@ TEST_F(LeaseMachineTest, LeaderThatSleptTooLongDoesNotWriteBlindly) {
   EXPECT_THAT(a_.verbs, ElementsAre("GET"));
 }
 
-TEST_F(LeaseMachineTest, ReleasedLeaseIsTakenAtOnceEvenAtFirstSight) {
+TEST_F(LeaseMachineTest, ReleasedLeaseIsAcquiredOnTheFirstAttempt) {
   a_.tries();
   EXPECT_TRUE(a_.releases());
   EXPECT_EQ(server_.get()->holder, "");
@@ -235,7 +237,7 @@ TEST_F(LeaseMachineTest, ReleasedLeaseIsTakenAtOnceEvenAtFirstSight) {
   EXPECT_EQ(server_.get()->transitions, 1);
 }
 
-TEST_F(LeaseMachineTest, WhatIsNotOursIsNotReleased) {
+TEST_F(LeaseMachineTest, CandidateDoesNotReleaseAnotherHoldersLease) {
   a_.tries();
   b_.tries();
   EXPECT_FALSE(b_.releases());
@@ -250,7 +252,7 @@ TEST_F(LeaseMachineTest, DeletedLeaseIsCreatedAgain) {
   EXPECT_THAT(a_.verbs, ElementsAre("PUT", "GET", "POST"));
 }
 
-TEST_F(LeaseMachineTest, ErrorsMeanNotHeldThisTime) {
+TEST_F(LeaseMachineTest, ServerErrorFailsOnlyTheCurrentAttempt) {
   server_.breakWith(testing::apiError(500, "InternalError"));
   EXPECT_FALSE(a_.tries());
   EXPECT_THAT(a_.verbs, ElementsAre("GET"));
@@ -258,7 +260,7 @@ TEST_F(LeaseMachineTest, ErrorsMeanNotHeldThisTime) {
   EXPECT_TRUE(a_.tries());
 }
 
-TEST_F(LeaseMachineTest, HostileNumbersInTheRecordDoNoHarm) {
+TEST_F(LeaseMachineTest, ToleratesANegativeDurationAndTheMaximumTransitionCount) {
   kubeapi::Lease lease;
   lease.holder = "other";
   lease.duration_seconds = -5;
@@ -272,7 +274,7 @@ TEST(LeaseOptionsTest, ValidationNamesWhatIsWrong) {
   struct Case {
     const char* name;
     void (*change)(LeaseOptions&);
-    const char* want;  // "" means valid
+    const char* want;  // Empty if the options are valid.
   };
   const Case cases[] = {
       {"defaults", [](LeaseOptions&) {}, ""},
@@ -305,7 +307,7 @@ TEST(LeaseIdentityTest, IsHostnameAndAUuid) {
   EXPECT_NE(first, leaseIdentity("host-1", rng));
 }
 
-TEST_F(LeaseMachineTest, OnlyAChangeOfTheLeaseShowsThatSomebodyLeads) {
+TEST_F(LeaseMachineTest, ElectionCountsAsActiveOnlyAfterTheLeaseIsSeenToChange) {
   a_.tries();
   b_.tries();
   EXPECT_LT(b_.machine().activeUntil(), b_.clock.now()) << "the holder may have stopped long ago";

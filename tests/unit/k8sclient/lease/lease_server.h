@@ -1,5 +1,5 @@
-// A Lease object as the API server keeps it: versions move with every write, a PUT with an old
-// version is a conflict. Plugs into ScriptedApiClient::otherwise(). Thread safe.
+// Stores one Lease as the API server would: every write changes the resourceVersion, and a PUT with
+// a stale version gets a conflict. Pass handler() to ScriptedApiClient::otherwise(). Thread safe.
 #pragma once
 
 #include <memory>
@@ -20,7 +20,7 @@ class LeaseServer {
     return [this](const testing::AskedCall& call, const std::stop_token&) { return answer(call); };
   }
 
-  // Somebody else writes the record.
+  // Overwrites the Lease, as another client would.
   void put(kubeapi::Lease lease) {
     std::lock_guard lock(mutex_);
     store(std::move(lease));
@@ -33,7 +33,7 @@ class LeaseServer {
     std::lock_guard lock(mutex_);
     lease_.reset();
   }
-  // From now on every call fails like this; nullopt: works again.
+  // Makes all later calls fail with `error`. Pass nullopt to make them work again.
   void breakWith(std::optional<ApiError> error) {
     std::lock_guard lock(mutex_);
     broken_ = std::move(error);

@@ -1,4 +1,4 @@
-// What answers at the address of the API server without being one.
+// Tests responses that do not come from a Kubernetes API server, such as the login page of a proxy.
 #include "unit/k8sclient/rest/rest_fixture.h"
 
 namespace stowage::k8sclient {
@@ -10,7 +10,7 @@ using ::testing::HasSubstr;
 const std::vector<Header> kLoginPage = {{"content-type", "text/html; charset=utf-8"},
                                         {"server", "nginx"}};
 
-TEST_F(RestApiClientTest, ALoginPageIsNoKubernetesApiServer) {
+TEST_F(RestApiClientTest, ALoginPageIsReportedAsNotAKubernetesApiServer) {
   const auto rest = client();
   calls_->answers.push_back(answer(200, "<html>", kLoginPage));
   const auto page = rest->get("/a", {}, {});
@@ -26,7 +26,7 @@ TEST_F(RestApiClientTest, ALoginPageIsNoKubernetesApiServer) {
   EXPECT_TRUE(write.error().outcome_unknown);
 }
 
-TEST_F(RestApiClientTest, ARedirectAndAnErrorPageAreNamedToo) {
+TEST_F(RestApiClientTest, ErrorsDescribeRedirectsAndHtmlErrorPages) {
   const auto rest = client();
   calls_->answers.push_back(answer(302, "", {{"location", "https://login.example.com/"}}));
   EXPECT_THAT(rest->get("/a", {}, {}).error().message,
@@ -40,14 +40,14 @@ TEST_F(RestApiClientTest, ARedirectAndAnErrorPageAreNamedToo) {
   EXPECT_EQ(rest->get("/a", {}, {}).error().code, base::Code::kForbidden);
 }
 
-TEST_F(RestApiClientTest, WhatAnApiServerAnswersWithIsTaken) {
+TEST_F(RestApiClientTest, AcceptsTheContentTypesOfARealApiServer) {
   const auto rest = client();
   for (const char* type :
        {"application/json", "application/json;stream=watch", "Application/JSON; charset=utf-8"}) {
     calls_->answers.push_back(answer(200, "{}", {{"content-type", type}}));
     EXPECT_TRUE(rest->get("/a", {}, {})) << type;
   }
-  // net/http's own words for a path that does not exist.
+  // The API server sends this plain text from Go's net/http for a path that does not exist.
   calls_->answers.push_back(
       answer(404, "404 page not found\n", {{"content-type", "text/plain; charset=utf-8"}}));
   const auto missing = rest->get("/a", {}, {});
@@ -70,7 +70,7 @@ TEST_F(RestApiClientTest, AWatchOfALoginPageIsRefused) {
   EXPECT_THAT(end.error().message, HasSubstr("h:1: this is not a Kubernetes API server"));
 }
 
-TEST_F(RestApiClientTest, RetryAfterIsLeftToCallersThatWantIt) {
+TEST_F(RestApiClientTest, RetryAfterIsIgnoredIfTheCallerDisablesIt) {
   const auto rest = client();
   calls_->answers.push_back(answer(429, "", {{"retry-after", "10"}}));
   const auto refused = rest->create("/a", "{}", {.honour_retry_after = false}, {});

@@ -1,4 +1,5 @@
-// An API server that answers nobody is one story in the log.
+// Tests that an outage of the API server is logged as one incident, instead of once for each failed
+// request.
 #include "k8sclient/rest/outage.h"
 
 #include <gmock/gmock.h>
@@ -26,7 +27,7 @@ TEST(OutageTest, ManyFailuresAtOnceAreLoggedOnceAndThenOnceAMinute) {
   EXPECT_EQ(later->lasted, seconds(61));
 }
 
-TEST(OutageTest, ItsEndIsLoggedOnce) {
+TEST(OutageTest, RecoveryIsLoggedOnce) {
   Outage outage;
   EXPECT_FALSE(outage.onAnswer(kStart));
   ASSERT_TRUE(outage.onFailure(Kind::kNoConnection, "refused", kStart));
@@ -46,10 +47,11 @@ TEST(OutageTest, AServerThatFlapsDoesNotFillTheLog) {
     lines += outage.onAnswer(now) ? 1 : 0;
   }
   EXPECT_GE(lines, 2);
-  EXPECT_LE(lines, 14);  // a minute: an outage and its end every ten seconds
+  // The loop lasts a minute, and may log one outage and its end every ten seconds.
+  EXPECT_LE(lines, 14);
 }
 
-TEST(OutageTest, SaysWhatToDo) {
+TEST(OutageTest, AdviceDependsOnTheKindOfFailure) {
   const auto advice = [](Kind kind, const char* error) {
     Outage outage;
     return outage.onFailure(kind, error, kStart)->advice;

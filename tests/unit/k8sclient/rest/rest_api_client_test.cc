@@ -1,4 +1,5 @@
-// The verbs over a scripted transport: headers, retries, errors, limits, metrics.
+// Tests the headers, retries, errors, rate limit and metrics of RestApiClient over a scripted
+// transport.
 #include "k8sclient/rest/rest_api_client.h"
 
 #include <gmock/gmock.h>
@@ -45,7 +46,7 @@ TEST_F(RestApiClientTest, EveryRequestIdentifiesTheClient) {
   EXPECT_EQ(request.content_type, "");
 }
 
-TEST_F(RestApiClientTest, EachCallMayAskForAConnectionOfItsOwn) {
+TEST_F(RestApiClientTest, FreshConnectionsOptionSendsConnectionClose) {
   RestOptions options;
   options.fresh_connections = true;
   ASSERT_TRUE(client(options)->get("/version", {}, {}));
@@ -72,7 +73,7 @@ TEST_F(RestApiClientTest, VerbsCarryTheirMethodBodyAndContentType) {
                                 "PATCH application/apply-patch+yaml {}", "DELETE  "));
 }
 
-TEST_F(RestApiClientTest, TheFastLaneIsUsedWhenAskedForAndThere) {
+TEST_F(RestApiClientTest, TheFastTransportIsUsedIfRequestedAndAvailable) {
   const auto rest = client();
   ASSERT_TRUE(rest->create("/a", "{}", {.lane = CallOptions::Lane::kFast}, {}));
   EXPECT_EQ(fast_->requests.size(), 1U);
@@ -81,7 +82,7 @@ TEST_F(RestApiClientTest, TheFastLaneIsUsedWhenAskedForAndThere) {
   EXPECT_EQ(calls_->requests.size(), 1U);
 }
 
-TEST_F(RestApiClientTest, AStreamTakesTheLaneItAsksFor) {
+TEST_F(RestApiClientTest, AStreamUsesTheRequestedTransport) {
   const auto rest = client();
   int on_calls = 0;
   int on_fast = 0;
@@ -94,7 +95,7 @@ TEST_F(RestApiClientTest, AStreamTakesTheLaneItAsksFor) {
   EXPECT_EQ(std::pair(on_calls, on_fast), std::pair(1, 1));
 }
 
-TEST_F(RestApiClientTest, StatusesBecomeCodesWithReasonAndMessage) {
+TEST_F(RestApiClientTest, HttpStatusesMapToErrorCodesAndKeepTheirReason) {
   struct Case {
     int status;
     const char* reason;
@@ -129,7 +130,7 @@ TEST_F(RestApiClientTest, StatusesBecomeCodesWithReasonAndMessage) {
   }
 }
 
-TEST_F(RestApiClientTest, AnErrorThatIsNoStatusKeepsItsText) {
+TEST_F(RestApiClientTest, AnErrorBodyThatIsNotAStatusBecomesTheMessage) {
   const auto rest = client();
   calls_->answers.push_back(answer(502, "<html>" + std::string(10000, 'x')));
   const auto got = rest->create("/a", "{}", {}, {});
@@ -139,7 +140,7 @@ TEST_F(RestApiClientTest, AnErrorThatIsNoStatusKeepsItsText) {
   EXPECT_TRUE(got.error().outcome_unknown) << "a proxy's error says nothing about the write";
 }
 
-TEST_F(RestApiClientTest, AnAnswerThatNamesATimeIsTriedAgainThen) {
+TEST_F(RestApiClientTest, RetriesAfterTheDelayInRetryAfter) {
   const auto rest = client();
   calls_->answers.push_back(answer(429, "", {{"retry-after", "2"}}));
   calls_->answers.push_back(answer(503, "", {{"retry-after", "1"}}));
@@ -151,7 +152,8 @@ TEST_F(RestApiClientTest, AnAnswerThatNamesATimeIsTriedAgainThen) {
   EXPECT_THAT(calls_->timeouts, ElementsAre(30000, 28000, 27000)) << "one deadline for all";
 }
 
-// After a restore the server could reach that version with other objects.
+// Retrying would be wrong. After etcd is restored, the server could reach that version again with
+// different objects.
 TEST_F(RestApiClientTest, AVersionThatTheServerHasNotReachedIsReportedAtOnce) {
   const auto rest = client();
   const auto behind =
@@ -167,7 +169,7 @@ TEST_F(RestApiClientTest, AVersionThatTheServerHasNotReachedIsReportedAtOnce) {
   EXPECT_EQ(calls_->requests.size(), 1U);
 }
 
-TEST_F(RestApiClientTest, WithoutATimeOrWithOneBeyondTheDeadlineNothingIsTriedAgain) {
+TEST_F(RestApiClientTest, DoesNotRetryIfRetryAfterIsMissingInvalidOrBeyondTheDeadline) {
   for (const std::vector<Header>& headers : {std::vector<Header>{},
                                              {{"retry-after", "soon"}},
                                              {{"retry-after", "-1"}},
@@ -184,7 +186,7 @@ TEST_F(RestApiClientTest, WithoutATimeOrWithOneBeyondTheDeadlineNothingIsTriedAg
   EXPECT_TRUE(clock_.slept.empty());
 }
 
-TEST_F(RestApiClientTest, RetriesEndAfterTen) {
+TEST_F(RestApiClientTest, GivesUpAfterTenRetries) {
   const auto rest = client();
   for (int i = 0; i < 20; ++i) calls_->answers.push_back(answer(429, "", {{"retry-after", "0"}}));
   EXPECT_FALSE(rest->get("/a", {}, {}));
@@ -202,7 +204,7 @@ TEST_F(RestApiClientTest, AGetIsTriedAgainWhenItsConnectionIsLost) {
   EXPECT_THAT(clock_.slept, ElementsAre(1000)) << "at once, then after a second";
 }
 
-TEST_F(RestApiClientTest, ARefusedConnectionOrATimeoutIsLeftToTheCaller) {
+TEST_F(RestApiClientTest, DoesNotRetryARefusedConnectionOrATimeout) {
   for (const auto& loss : {lost(Phase::kConnect), lost(Phase::kSent, base::Code::kTimeout),
                            lost(Phase::kBody, base::Code::kResourceExhausted)}) {
     const auto rest = client();
@@ -213,7 +215,7 @@ TEST_F(RestApiClientTest, ARefusedConnectionOrATimeoutIsLeftToTheCaller) {
   }
 }
 
-TEST_F(RestApiClientTest, ACallThatMayBeCarriedOutTwiceIsRepeatedThreeTimes) {
+TEST_F(RestApiClientTest, AnIdempotentCallIsRetriedUpToThreeTimes) {
   const auto rest = client();
   const CallOptions options{.repeat_refused = true};
   calls_->answers = {answer(500), lost(Phase::kConnect), answer(409), answer(200, "done")};
@@ -227,7 +229,7 @@ TEST_F(RestApiClientTest, ACallThatMayBeCarriedOutTwiceIsRepeatedThreeTimes) {
   EXPECT_EQ(calls_->requests.size(), 4U);
 }
 
-TEST_F(RestApiClientTest, WhatTheServerRefusesForGoodOrMayHaveDoneIsNotRepeated) {
+TEST_F(RestApiClientTest, DoesNotRetryAfterAPermanentErrorOrAnUnknownOutcome) {
   for (const auto& refusal : {answer(404), answer(422), answer(403), lost(Phase::kSent)}) {
     const auto rest = client();
     calls_->requests.clear();
@@ -262,7 +264,7 @@ TEST_F(RestApiClientTest, AWriteIsNeverSentAgainAfterATransportError) {
   }
 }
 
-TEST_F(RestApiClientTest, AWriteThatMayHaveBeenDoneStaysUnknownOverItsRetries) {
+TEST_F(RestApiClientTest, TheOutcomeStaysUnknownIfAnEarlierAttemptMayHaveSucceeded) {
   const auto rest = client();
   calls_->answers.push_back(answer(504, "", {{"retry-after", "1"}}));
   calls_->answers.push_back(answer(409, R"({"kind":"Status","reason":"AlreadyExists"})"));
@@ -272,7 +274,7 @@ TEST_F(RestApiClientTest, AWriteThatMayHaveBeenDoneStaysUnknownOverItsRetries) {
   EXPECT_TRUE(got.error().outcome_unknown) << "what exists may be ours";
 }
 
-TEST_F(RestApiClientTest, RefusedCredentialsAreReportedWithTheStartOfTheRequest) {
+TEST_F(RestApiClientTest, A401IsReportedToTheCredentialSourceWithTheRequestsStartTime) {
   const auto rest = client();
   calls_->answers.push_back(answer(401));
   EXPECT_EQ(rest->get("/a", {}, {}).error().code, base::Code::kUnauthorized);
@@ -299,7 +301,7 @@ TEST_F(RestApiClientTest, RequestsAreCountedByCodeAndMethod) {
   EXPECT_EQ(sink_.values["rest_client_requests_total code=200 method=GET host=h:1"].total, 2);
   EXPECT_EQ(sink_.values["rest_client_requests_total code=<error> method=POST host=h:1"].total, 1);
   EXPECT_EQ(sink_.values["rest_client_request_duration_seconds verb=GET host=h:1"].total, 2);
-  // Only exchanges that had an answer have sizes.
+  // Sizes are recorded only for requests that got a response.
   EXPECT_EQ(sink_.values["rest_client_request_size_bytes verb=GET host=h:1"].total, 2);
   EXPECT_EQ(sink_.values["rest_client_response_size_bytes verb=GET host=h:1"].total, 2);
   EXPECT_EQ(sink_.values["rest_client_response_size_bytes verb=POST host=h:1"].total, 0);
@@ -357,7 +359,7 @@ TEST_F(RestApiClientTest, ARefusedStreamIsAnApiErrorWithABoundedBody) {
   EXPECT_EQ(end.error().reason, "Expired");
 }
 
-TEST_F(RestApiClientTest, AStreamEndsInOrderWhenItsCredentialsAreReplaced) {
+TEST_F(RestApiClientTest, AStreamEndsNormallyWhenItsCredentialsAreReplaced) {
   const auto rest = client();
   std::stop_source generation;
   sessions_->current->replaced = generation.get_token();
@@ -373,7 +375,7 @@ TEST_F(RestApiClientTest, AStreamEndsInOrderWhenItsCredentialsAreReplaced) {
   EXPECT_EQ(end->reason, StreamEnd::Reason::kComplete) << "so that the watch goes on at once";
 }
 
-TEST_F(RestApiClientTest, AStopOfTheCallerIsAStopOfTheStream) {
+TEST_F(RestApiClientTest, AStreamIsCancelledWhenTheCallerStops) {
   const auto rest = client();
   std::stop_source stop;
   calls_->on_stream = [&](const std::stop_token& token, const StreamHandlers& handlers) {
@@ -388,7 +390,7 @@ TEST_F(RestApiClientTest, AStopOfTheCallerIsAStopOfTheStream) {
   EXPECT_EQ(end->reason, StreamEnd::Reason::kCancelled);
 }
 
-TEST(TokenBucketTest, BurstsPassAndThenTheRateHolds) {
+TEST(TokenBucketTest, AllowsABurstAndThenLimitsTheRate) {
   TokenBucket bucket(10, 5);
   base::SteadyTime now{seconds(100)};
   for (int i = 0; i < 5; ++i) EXPECT_EQ(bucket.take(now, seconds(9)), base::Duration::zero());
@@ -401,7 +403,7 @@ TEST(TokenBucketTest, BurstsPassAndThenTheRateHolds) {
   EXPECT_GT(bucket.take(now, seconds(9)), base::Duration::zero()) << "rest is not saved up";
 }
 
-TEST(WarningsTest, OnlyCode299AndOnlyWhatIsWellFormedIsRead) {
+TEST(WarningsTest, OnlyWellFormedWarningsWithCode299AreParsed) {
   EXPECT_THAT(parseWarnings(R"(299 - "a \"b\" c")"), ElementsAre("a \"b\" c"));
   EXPECT_THAT(parseWarnings(R"(299 - "a", 199 - "b", 299 x "c" "Wed, 21 Oct 2015 07:28:00 GMT")"),
               ElementsAre("a", "c"));
@@ -410,7 +412,7 @@ TEST(WarningsTest, OnlyCode299AndOnlyWhatIsWellFormedIsRead) {
   }
 }
 
-TEST(WarningsTest, ATextIsRememberedOnceAndTheirNumberIsBounded) {
+TEST(WarningsTest, WarningsAreDeduplicatedAndTheirNumberIsBounded) {
   WarningLog log(5);
   log.record("299 - \"same\"");
   log.record("299 - \"same\"");

@@ -1,4 +1,4 @@
-// A RestApiClient over a transport and credentials that do as they are told.
+// A test fixture for RestApiClient, with a scripted transport and fake credentials.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -15,7 +15,7 @@
 
 namespace stowage::k8sclient {
 
-// Sleeps by moving on, and remembers for how long.
+// A clock that jumps to the deadline instead of sleeping, and records the length of each sleep.
 class JumpingClock final : public base::Clock {
  public:
   [[nodiscard]] base::SteadyTime now() const override { return now_; }
@@ -71,7 +71,7 @@ class FakeSessions final : public SessionSource {
   std::vector<base::SteadyTime> refused;
 };
 
-// Counts by "name{labels}".
+// Counts the updates of each metric, under the key "name label=value ...".
 class CountingSink final : public base::MetricSink {
  public:
   struct Value final : base::Counter, base::Histogram {

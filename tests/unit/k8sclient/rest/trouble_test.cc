@@ -1,4 +1,4 @@
-// What a client makes of a server that does not answer, and of credentials that are not there.
+// Tests how the client reports an unreachable server and missing credentials.
 #include <algorithm>
 
 #include "unit/k8sclient/rest/rest_fixture.h"
@@ -8,7 +8,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-TEST_F(RestApiClientTest, MissingCredentialsAreNeverTakenForAMissingObject) {
+TEST_F(RestApiClientTest, MissingCredentialsAreNotReportedAsNotFound) {
   const auto rest = client();
   sessions_->error = {base::Code::kNotFound, "exec plugin aws: No such file or directory"};
   const auto got = rest->get("/a", {}, {});
@@ -19,7 +19,7 @@ TEST_F(RestApiClientTest, MissingCredentialsAreNeverTakenForAMissingObject) {
   EXPECT_EQ(rest->get("/a", {}, {}).error().code, base::Code::kCancelled);
 }
 
-TEST_F(RestApiClientTest, AnOutageIsOneStoryInTheLog) {
+TEST_F(RestApiClientTest, AnOutageIsLoggedOnceAtItsStartAndOnceAtItsEnd) {
   RestOptions logging;
   logging.log_outages = true;
   const auto rest = client(logging);
@@ -43,7 +43,7 @@ TEST_F(RestApiClientTest, OutagesAreLoggedOnlyWhenConfigured) {
   EXPECT_EQ(::testing::internal::GetCapturedStderr(), "");
 }
 
-TEST_F(RestApiClientTest, AnErrorWithoutWordsHasItsStatus) {
+TEST_F(RestApiClientTest, AnErrorWithAnEmptyBodyReportsItsHttpStatus) {
   const auto rest = client();
   calls_->answers.push_back(answer(502, ""));
   EXPECT_EQ(rest->get("/a", {}, {}).error().message, "HTTP 502 without a message");

@@ -1,4 +1,4 @@
-// A TLS connection whose other end sends records that carry no data.
+// Tests a TLS connection whose peer sends key updates, which are records without application data.
 #include "k8sclient/transport/polled_connection.h"
 
 #include <gtest/gtest.h>
@@ -51,7 +51,8 @@ class PolledConnectionTest : public ::testing::Test {
     });
   }
 
-  // Shakes hands with a server that sends so many records and then does `last`.
+  // Connects to a server that sends `records` key updates after the handshake, and then calls
+  // `last`.
   void connect(int records, const std::function<void(SSL*)>& last) {
     server_.reset(SSL_new(server_context_.get()));
     const int listener = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -71,7 +72,7 @@ class PolledConnectionTest : public ::testing::Test {
         SSL_do_handshake(server_.get());
       }
       last(server_.get());
-      // What is acknowledged has arrived.
+      // Wait until the client's kernel has acknowledged all bytes, so that they are ready to read.
       for (int on_its_way = 1; on_its_way > 0; std::this_thread::yield())
         if (::ioctl(server_end_, SIOCOUTQ, &on_its_way) != 0) return;
     });
@@ -100,8 +101,8 @@ class PolledConnectionTest : public ::testing::Test {
   bool wake_ = false;
 };
 
-// Stop and deadline must count while such records arrive.
-TEST_F(PolledConnectionTest, AWakeCountsBetweenRecordsWithoutData) {
+// A stream of key updates must not keep a stop request or a deadline from taking effect.
+TEST_F(PolledConnectionTest, WakeInterruptsAReadBetweenKeyUpdates) {
   wake_ = true;
   connect(50, [](SSL* server) { SSL_write(server, "x", 1); });
   std::string data;
@@ -109,7 +110,7 @@ TEST_F(PolledConnectionTest, AWakeCountsBetweenRecordsWithoutData) {
   EXPECT_EQ(updates_, 1);
 }
 
-TEST_F(PolledConnectionTest, DataBehindSuchRecordsIsRead) {
+TEST_F(PolledConnectionTest, DataAfterKeyUpdatesIsRead) {
   connect(50, [](SSL* server) { SSL_write(server, "x", 1); });
   std::string data;
   EXPECT_EQ(connection_.read(data), Io::kDone) << connection_.error();
@@ -117,18 +118,18 @@ TEST_F(PolledConnectionTest, DataBehindSuchRecordsIsRead) {
   EXPECT_EQ(updates_, 50);
 }
 
-TEST_F(PolledConnectionTest, AnIdleOneIsOpenWhateverSuchRecordsCame) {
+TEST_F(PolledConnectionTest, AnIdleConnectionStaysOpenAfterAFewKeyUpdates) {
   connect(3, [](SSL*) {});
   EXPECT_TRUE(connection_.idleAndOpen());
   EXPECT_EQ(updates_, 3);
 }
 
-TEST_F(PolledConnectionTest, AnEndBehindSuchRecordsIsSeen) {
+TEST_F(PolledConnectionTest, AShutdownAfterKeyUpdatesIsDetected) {
   connect(3, [](SSL* server) { SSL_shutdown(server); });
   EXPECT_FALSE(connection_.idleAndOpen());
 }
 
-TEST_F(PolledConnectionTest, AnIdleOneThatKeepsSendingIsNotWaitedFor) {
+TEST_F(PolledConnectionTest, AnIdleConnectionIsNotReusedAfterTooManyKeyUpdates) {
   connect(200, [](SSL*) {});
   EXPECT_FALSE(connection_.idleAndOpen());
   EXPECT_LT(updates_, 200);

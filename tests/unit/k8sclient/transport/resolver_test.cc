@@ -1,4 +1,4 @@
-// Looking up names when there is no thread to be had for it.
+// Tests name resolution when the thread for the lookup cannot be started.
 #include "k8sclient/transport/resolver.h"
 
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 namespace stowage::k8sclient {
 namespace {
 
-TEST(Resolver, TriesAgainAfterThereWasNoThread) {
+TEST(Resolver, RecoversAfterFailingToStartAThread) {
   int starts = 0;
   Resolver resolver("localhost", "1", [&starts](std::function<void()> work) {
     if (++starts == 1)

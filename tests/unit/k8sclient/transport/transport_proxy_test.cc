@@ -1,4 +1,4 @@
-// Proxies between us and the API server.
+// Tests connections to the API server through HTTP and SOCKS5 proxies.
 #include <gmock/gmock.h>
 
 #include "k8sclient/config/base64.h"
@@ -27,7 +27,7 @@ class ProxyTest : public TransportTest {
 
 INSTANTIATE_TEST_SUITE_P(Both, ProxyTest, ::testing::ValuesIn(allTransports()), kindName);
 
-TEST_P(ProxyTest, AProxyIsAskedToConnectAndTlsRunsThroughIt) {
+TEST_P(ProxyTest, TlsIsTunnelledThroughTheProxyWithConnect) {
   ScriptedServer server(options());
   server.onRequest(answerJson(200, "{}"));
   Relay proxy(Relay::Kind::kHttpProxy);
@@ -43,8 +43,8 @@ TEST_P(ProxyTest, AProxyIsAskedToConnectAndTlsRunsThroughIt) {
   EXPECT_EQ(proxy.logins().at(0), "");
 }
 
-// cpprestsdk leaks the password on every use (its zero_memory_deleter frees nothing outside of
-// Windows): Beast serves both lanes where a proxy wants one.
+// If the proxy needs a password, both default transports use Beast. cpprestsdk would leak the
+// password's memory on every use, because its zero_memory_deleter only frees memory on Windows.
 class ProxyLoginTest : public ProxyTest {};
 
 INSTANTIATE_TEST_SUITE_P(Lanes, ProxyLoginTest,
@@ -52,7 +52,7 @@ INSTANTIATE_TEST_SUITE_P(Lanes, ProxyLoginTest,
                                            TransportKind{"fast", defaultTransports().fast}),
                          kindName);
 
-TEST_P(ProxyLoginTest, UserAndPasswordOfTheProxyGoToTheProxyAlone) {
+TEST_P(ProxyLoginTest, ProxyCredentialsAreSentOnlyToTheProxy) {
   ScriptedServer server(options());
   server.onRequest(answerJson(200, "{}"));
   Relay proxy(Relay::Kind::kHttpProxy);
@@ -63,7 +63,7 @@ TEST_P(ProxyLoginTest, UserAndPasswordOfTheProxyGoToTheProxyAlone) {
   EXPECT_EQ(proxy.logins().at(0), "Basic " + encodeBase64("jane:a@b"));
   EXPECT_EQ(server.requests().at(0).header("proxy-authorization"), "");
 
-  // Without TLS it is the proxy that gets the request itself.
+  // Without TLS there is no CONNECT, and the proxy receives the request itself.
   ScriptedServer plain_proxy;
   plain_proxy.onRequest(answerJson(200, "{}"));
   Endpoint plain = plainEndpoint(server);
@@ -90,7 +90,7 @@ TEST_P(ProxyLoginTest, ErrorsNameTheProxyWithoutItsPassword) {
   }
 }
 
-TEST_P(ProxyTest, AProxyThatRefusesIsAnErrorThatSentNothing) {
+TEST_P(ProxyTest, ARefusalByTheProxyIsAConnectError) {
   ScriptedServer server(options());
   ScriptedServer proxy;
   proxy.onRequest(answerJson(407, "who are you"));
@@ -103,7 +103,7 @@ TEST_P(ProxyTest, AProxyThatRefusesIsAnErrorThatSentNothing) {
   EXPECT_EQ(server.requestCount(), 0U);
 }
 
-TEST_P(ProxyTest, AProxyThatStallsKeepsTheDeadline) {
+TEST_P(ProxyTest, ARequestTimesOutIfTheProxyStalls) {
   ScriptedServer proxy;
   proxy.onRequest(testing::stall());
   Endpoint endpoint;
@@ -121,7 +121,7 @@ TEST_P(ProxyTest, AProxyThatStallsKeepsTheDeadline) {
   EXPECT_LT(std::chrono::steady_clock::now() - start, kLong) << "it would stall for ever";
 }
 
-TEST_P(ProxyTest, ProxySchemesThatAreNotOfferedAreRefusedByName) {
+TEST_P(ProxyTest, UnsupportedProxyUrlsAreRefused) {
   for (const char* url : {"https://proxy:1", "ftp://proxy", "proxy:1", "http://"}) {
     Endpoint endpoint;
     endpoint.host = "127.0.0.1";
@@ -133,8 +133,8 @@ TEST_P(ProxyTest, ProxySchemesThatAreNotOfferedAreRefusedByName) {
   }
 }
 
-// cpprestsdk has no SOCKS5: defaultTransports() gives both lanes to Beast then.
-TEST(SocksProxyTest, BothLanesReachTheServerThroughASocks5Proxy) {
+// cpprestsdk does not support SOCKS5, so both default transports use Beast for such a proxy.
+TEST(SocksProxyTest, BothTransportsReachTheServerThroughASocks5Proxy) {
   const TestAuthority ca;
   testing::ServerOptions options;
   options.tls = ca.server({"api.example.com"});
@@ -143,7 +143,7 @@ TEST(SocksProxyTest, BothLanesReachTheServerThroughASocks5Proxy) {
   Relay proxy(Relay::Kind::kSocks5Proxy);
   const std::string port = std::to_string(proxy.port());
   Endpoint endpoint;
-  endpoint.host = "api.example.com";  // the proxy resolves it
+  endpoint.host = "api.example.com";  // Only the proxy resolves this name.
   endpoint.port = server.portText();
   endpoint.ca_pem = ca.pem();
   const TransportFactories factories = defaultTransports();
@@ -160,7 +160,7 @@ TEST(SocksProxyTest, BothLanesReachTheServerThroughASocks5Proxy) {
   }
 }
 
-TEST(SocksProxyTest, AnHttpServerInItsPlaceIsNamed) {
+TEST(SocksProxyTest, TheErrorNamesTheProxyIfItDoesNotSpeakSocks5) {
   ScriptedServer no_proxy;
   Endpoint endpoint;
   endpoint.host = "10.0.0.1";
@@ -174,7 +174,7 @@ TEST(SocksProxyTest, AnHttpServerInItsPlaceIsNamed) {
               HasSubstr("10.0.0.1:6443 through proxy socks5://127.0.0.1:" + no_proxy.portText()));
 }
 
-TEST(ProxyUrlTest, AddressesAreTakenApart) {
+TEST(ProxyUrlTest, ParsesValidUrlsAndRefusesInvalidOnes) {
   struct Case {
     const char* url;
     const char* address;

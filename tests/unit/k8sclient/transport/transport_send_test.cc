@@ -1,4 +1,4 @@
-// send(): answers of every shape, and every way in which an exchange can fail.
+// Tests send() of both transports with different kinds of responses and failures.
 #include <gmock/gmock.h>
 
 #include <future>
@@ -81,7 +81,7 @@ TEST_P(SendTest, AWriteWithoutABodyIsSentWithoutOne) {
   EXPECT_EQ(server.requests().at(0).header("content-type"), "");
 }
 
-TEST_P(SendTest, AChunkedBodyIsPutTogetherWhereverItWasCut) {
+TEST_P(SendTest, AChunkedBodyIsReassembledForAnyChunkSize) {
   std::string body;
   for (int i = 0; i < 300; ++i) body += "line " + std::to_string(i) + "\n";
   for (const std::size_t size : {1U, 2U, 7U, 64U, 5000U}) {
@@ -98,7 +98,7 @@ TEST_P(SendTest, AChunkedBodyIsPutTogetherWhereverItWasCut) {
   }
 }
 
-TEST_P(SendTest, ADribbledAnswerIsWhole) {
+TEST_P(SendTest, AResponseSentByteByByteArrivesComplete) {
   ScriptedServer server;
   server.onRequest([](const ReceivedRequest&, Reply& reply) {
     for (const char c : std::string("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello")) {
@@ -147,7 +147,7 @@ TEST_P(SendTest, ConnectionsAreUsedAgain) {
   EXPECT_LT(server.connectionCount(), 15);
 }
 
-TEST_P(SendTest, ErrorStatusesAreAnswersNotFailures) {
+TEST_P(SendTest, HttpErrorStatusesAreReturnedAsResponses) {
   for (const int status : {400, 401, 403, 404, 409, 410, 422, 429, 500, 503}) {
     ScriptedServer server;
     server.onRequest(answerJson(status, "not json <html>", {{"Retry-After", "7"}}));
@@ -193,7 +193,7 @@ TEST_P(SendTest, APostWhosePooledConnectionDiesIsSentOnce) {
     EXPECT_EQ(answer.error().code, base::Code::kUnavailable);
     EXPECT_EQ(answer.error().phase, Phase::kSent) << answer.error().message;
     EXPECT_EQ(server.requestCount(), 2U);
-    // The transport is still good.
+    // The transport still works after the failure.
     const auto next = transport->send(postRequest("/bind", "{}"), kLong, {});
     EXPECT_FALSE(next);
     EXPECT_TRUE(transport->send(getRequest("/"), kLong, {}));
@@ -201,7 +201,7 @@ TEST_P(SendTest, APostWhosePooledConnectionDiesIsSentOnce) {
   }
 }
 
-TEST_P(SendTest, ADeleteWithoutBodyIsSentOnceToo) {
+TEST_P(SendTest, ADeleteIsNotResentWhenItsPooledConnectionDies) {
   ScriptedServer server;
   server.onRequest([](const ReceivedRequest& request, Reply& reply) {
     if (request.method == "GET") {
@@ -220,7 +220,7 @@ TEST_P(SendTest, ADeleteWithoutBodyIsSentOnceToo) {
   EXPECT_EQ(server.requestCount(), 2U);
 }
 
-TEST_P(SendTest, AServerThatClosesEveryConnectionAfterItsAnswerIsNoError) {
+TEST_P(SendTest, GetsSucceedIfTheServerClosesEachConnectionAfterResponding) {
   ScriptedServer server;
   server.onRequest([](const ReceivedRequest&, Reply& reply) {
     reply.json(200, "{}");
@@ -230,17 +230,19 @@ TEST_P(SendTest, AServerThatClosesEveryConnectionAfterItsAnswerIsNoError) {
   for (int i = 0; i < 10; ++i) {
     const auto answer = transport->send(getRequest("/"), kLong, {});
     ASSERT_TRUE(answer) << i << ": " << answer.error().message;
-    // Let the close arrive: a GET must survive a connection that died in the pool.
+    // Wait until the connection is closed, so that the next GET finds a dead connection in the
+    // pool.
     ASSERT_TRUE(server.waitForNoConnections());
   }
   EXPECT_EQ(server.requestCount(), 10U);
 }
 
-TEST_P(SendTest, ARefusedConnectionSentNothing) {
+TEST_P(SendTest, ARefusedConnectionIsAConnectError) {
   Endpoint endpoint;
   endpoint.scheme = "http";
   endpoint.host = "127.0.0.1";
-  endpoint.port = "1";  // a port that was free a moment ago may be another test's by now
+  // Use a fixed closed port, because another test could take a port that was just freed.
+  endpoint.port = "1";
   const auto transport = transportTo(endpoint);
   const auto answer = transport->send(postRequest("/", "{}"), kLong, {});
   ASSERT_FALSE(answer);
@@ -252,7 +254,7 @@ TEST_P(SendTest, ARefusedConnectionSentNothing) {
   EXPECT_THAT(read.error().message, HasSubstr("127.0.0.1:1")) << "which server?";
 }
 
-TEST_P(SendTest, AnUnknownHostSentNothing) {
+TEST_P(SendTest, AnUnknownHostIsAConnectError) {
   Endpoint endpoint;
   endpoint.scheme = "http";
   endpoint.host = "no-such-host.invalid";
@@ -264,7 +266,7 @@ TEST_P(SendTest, AnUnknownHostSentNothing) {
   EXPECT_THAT(answer.error().message, HasSubstr("no-such-host.invalid"));
 }
 
-TEST_P(SendTest, TheDeadlineIsTotalAlsoWhenThePeerDribbles) {
+TEST_P(SendTest, TheTimeoutAppliesEvenIfTheBodyKeepsArrivingSlowly) {
   ScriptedServer server;
   server.onRequest([](const ReceivedRequest&, Reply& reply) {
     reply.raw("HTTP/1.1 200 OK\r\nContent-Length: 100000\r\n\r\n");
@@ -294,7 +296,7 @@ TEST_P(SendTest, ASilentServerIsATimeoutAfterSending) {
     EXPECT_EQ(answer.error().code, base::Code::kTimeout);
     return answer.error().phase == Phase::kSent;
   }));
-  // The connection is given back to the system: the server sees it close.
+  // The client closes the connection after the timeout.
   EXPECT_TRUE(server.waitForNoConnections());
 }
 
@@ -331,8 +333,9 @@ TEST_P(SendTest, ALineBreakInTargetOrHeadersIsRefused) {
   EXPECT_EQ(server.connectionCount(), 0);
 }
 
-TEST_P(SendTest, InterimAnswersAreSkipped) {
-  if (GetParam().name == "cpprest") return;  // the library takes 1xx for the answer; none is sent
+TEST_P(SendTest, InformationalResponsesAreSkipped) {
+  // cpprestsdk treats a 1xx response as the final one. The API server sends none.
+  if (GetParam().name == "cpprest") return;
   ScriptedServer server;
   server.onRequest([](const ReceivedRequest&, Reply& reply) {
     reply.raw(
@@ -352,7 +355,8 @@ TEST_P(SendTest, AStopBeforeTheCallSendsNothing) {
   const auto transport = transportTo(plainEndpoint(server));
   std::stop_source stop;
   stop.request_stop();
-  // Once with nothing, once with a pooled connection, where an answer would come at once.
+  // The first round has no connection. The second has a pooled one, on which a response would
+  // arrive at once.
   for (std::size_t sent = 0; sent < 2; ++sent) {
     const auto answer = transport->send(postRequest("/", "{}"), kLong, stop.get_token());
     ASSERT_FALSE(answer);
@@ -362,7 +366,7 @@ TEST_P(SendTest, AStopBeforeTheCallSendsNothing) {
   }
 }
 
-TEST_P(SendTest, ACutBodyIsAnError) {
+TEST_P(SendTest, ATruncatedBodyIsAnError) {
   struct Case {
     const char* name;
     const char* bytes;
@@ -408,9 +412,9 @@ TEST_P(SendTest, GarbageIsAnErrorWithoutACrash) {
   }
 }
 
-// The parser would buffer an unfinished line without limit.
-TEST_P(SendTest, AChunksHeaderOrTrailersWithoutEndAreAnErrorBeforeAMegabyte) {
-  if (GetParam().name == "cpprest") return;  // the library has its own limits
+// Without a limit, the parser would buffer an unfinished line indefinitely.
+TEST_P(SendTest, AnEndlessChunkHeaderOrTrailerIsRefusedWithinAMegabyte) {
+  if (GetParam().name == "cpprest") return;  // cpprestsdk has its own limits.
   for (const std::string begin : {"1;", "0\r\nX: "}) {
     ScriptedServer server;
     server.onRequest([&](const ReceivedRequest&, Reply& reply) {

@@ -1,4 +1,5 @@
-// stream(): bodies that arrive piece by piece, and how they end.
+// Tests stream() of both transports: the incremental delivery of a body, and the ways in which a
+// stream can end.
 #include <gmock/gmock.h>
 
 #include <condition_variable>
@@ -45,7 +46,7 @@ class StreamTest : public TransportTest {
 
 INSTANTIATE_TEST_SUITE_P(Both, StreamTest, ::testing::ValuesIn(allTransports()), kindName);
 
-TEST_P(StreamTest, PiecesArriveInOrderWhateverTheirSizeAndTheEndIsComplete) {
+TEST_P(StreamTest, ChunksOfAnySizeArriveInOrderAndTheStreamCompletes) {
   const std::string event = R"({"type":"ADDED","object":{"metadata":{"name":"a"}}})"
                             "\n";
   std::string all;
@@ -119,7 +120,7 @@ TEST_P(StreamTest, SilenceBeyondTheIdleLimitEndsTheStream) {
   EXPECT_TRUE(server.waitForNoConnections());
 }
 
-TEST_P(StreamTest, AReaderThatIsSlowIsNotTakenForSilence) {
+TEST_P(StreamTest, ASlowReaderDoesNotTriggerTheIdleTimeout) {
   ScriptedServer server;
   server.onRequest([](const ReceivedRequest&, Reply& reply) {
     reply.startChunked(200);
@@ -188,7 +189,7 @@ TEST_P(StreamTest, AReaderEndsTheStreamByReturningFalse) {
   EXPECT_TRUE(server.waitForNoConnections());
 }
 
-TEST_P(StreamTest, ACutStreamIsTruncatedAfterItsData) {
+TEST_P(StreamTest, ABrokenStreamDeliversItsDataAndEndsAsTruncated) {
   for (const bool mid_chunk : {true, false}) {
     for (const bool reset : {true, false}) {
       ScriptedServer server;

@@ -1,4 +1,4 @@
-// What the tests of both transports share: one list of cases, driven through each implementation.
+// The shared fixture of the transport tests, which run against both cpprestsdk and Beast.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -39,12 +39,12 @@ inline HttpRequest postRequest(const std::string& target, std::string body) {
 
 class TransportTest : public ::testing::TestWithParam<TransportKind> {
  protected:
-  // Long enough for a busy machine; no test waits it out.
+  // This timeout is long enough for a busy machine. A passing test never reaches it.
   static constexpr std::chrono::seconds kLong{20};
 
-  // For limits that must not end before something else has happened, which takes how long it takes
-  // on a busy machine: `attempt` is called with limits that double until it says that its limit was
-  // long enough. False: it never was.
+  // Calls `attempt` with a timeout that doubles until `attempt` returns true. Use it if something
+  // must happen before a timeout expires, which takes unpredictably long on a busy machine. Returns
+  // false if no timeout below kLong was enough.
   template <typename Attempt>
   static bool withGrowingLimit(Attempt&& attempt) {
     for (std::chrono::milliseconds limit(150); limit < kLong; limit *= 2) {
@@ -73,7 +73,7 @@ class TransportTest : public ::testing::TestWithParam<TransportKind> {
   }
 };
 
-// The implementations under test.
+// Returns the transport implementations to test.
 std::vector<TransportKind> allTransports();
 std::string kindName(const ::testing::TestParamInfo<TransportKind>& info);
 

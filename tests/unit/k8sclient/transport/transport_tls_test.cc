@@ -1,4 +1,4 @@
-// TLS and addresses: whom the transports trust, who they say they are.
+// Tests how the transports verify the server's certificate and present a client certificate.
 #include <gmock/gmock.h>
 
 #include <cstdlib>
@@ -37,7 +37,7 @@ class TlsTest : public TransportTest {
 
 INSTANTIATE_TEST_SUITE_P(Both, TlsTest, ::testing::ValuesIn(allTransports()), kindName);
 
-TEST_P(TlsTest, AServerOfOurAuthorityIsTrusted) {
+TEST_P(TlsTest, AServerSignedByTheConfiguredCaIsTrusted) {
   ScriptedServer server(options());
   server.onRequest(answerJson(200, "{}"));
   const auto transport = transportTo(tlsEndpoint(server, ca_.pem()));
@@ -49,7 +49,7 @@ TEST_P(TlsTest, AServerOfOurAuthorityIsTrusted) {
   EXPECT_EQ(server.requests().at(0).sni, "") << "an address is no server name";
 }
 
-TEST_P(TlsTest, TheAuthorityMayBeOneOfSeveral) {
+TEST_P(TlsTest, AnyCaInTheBundleIsTrusted) {
   const TestAuthority other("other-ca");
   ScriptedServer server(options());
   server.onRequest(answerJson(200, "{}"));
@@ -58,23 +58,23 @@ TEST_P(TlsTest, TheAuthorityMayBeOneOfSeveral) {
   ASSERT_TRUE(answer) << answer.error().message;
 }
 
-TEST_P(TlsTest, AnotherAuthorityIsRefusedWithTheReason) {
+TEST_P(TlsTest, AServerSignedByAnotherCaIsRefusedWithTheReason) {
   const TestAuthority other("other-ca");
   ScriptedServer server(options());
   expectRefused(tlsEndpoint(server, other.pem()), server, "certificate");
 }
 
-TEST_P(TlsTest, WithoutAnAuthorityOnlyTheSystemsAreTrusted) {
+TEST_P(TlsTest, APrivateCaIsNotTrustedUnlessConfigured) {
   ScriptedServer server(options());
   expectRefused(tlsEndpoint(server, ""), server, "certificate");
 }
 
-TEST_P(TlsTest, AServerOfAnotherNameIsRefused) {
+TEST_P(TlsTest, ACertificateForAnotherNameIsRefused) {
   ScriptedServer server(options({"10.0.0.1", "kubernetes.default.svc"}));
   expectRefused(tlsEndpoint(server, ca_.pem()), server, "certificate");
 }
 
-TEST_P(TlsTest, TlsServerNameIsAskedForAndVerified) {
+TEST_P(TlsTest, TlsServerNameIsSentAsSniAndVerified) {
   ScriptedServer server(options({"kubernetes.default.svc"}));
   server.onRequest(answerJson(200, "{}"));
   Endpoint endpoint = tlsEndpoint(server, ca_.pem());
@@ -98,7 +98,7 @@ TEST_P(TlsTest, AHostNameIsSentAsServerName) {
   EXPECT_EQ(server.requests().at(0).sni, "localhost");
 }
 
-TEST_P(TlsTest, InsecureSkipsTheCheckAndNothingElse) {
+TEST_P(TlsTest, InsecureSkipVerifyAcceptsAnUntrustedCertificate) {
   ScriptedServer server(options({"10.0.0.1"}));
   server.onRequest(answerJson(200, "{}"));
   Endpoint endpoint = tlsEndpoint(server, "");
@@ -175,8 +175,8 @@ TEST_P(TlsTest, BrokenPemIsRefusedAtOnceWithoutShowingIt) {
   }
 }
 
-TEST_P(TlsTest, AStalledHandshakeKeepsTheDeadlineAndSendsNothing) {
-  // A server that accepts and says nothing: plain, so that it waits for a request forever.
+TEST_P(TlsTest, AStalledHandshakeTimesOutBeforeTheRequestIsSent) {
+  // The server does not speak TLS, so it accepts the connection and never answers the handshake.
   ScriptedServer server;
   const auto transport = transportTo(tlsEndpoint(server, ca_.pem()));
   const auto answer = transport->send(postRequest("/", "{}"), std::chrono::milliseconds(200), {});
@@ -196,7 +196,7 @@ TEST_P(TlsTest, TheRestOfTheProgramStillSeesTheSystemsCertificates) {
   }
 }
 
-TEST(DefaultTransportsTest, AnIpv6ServerIsReachedByBothLanes) {
+TEST(DefaultTransportsTest, BothTransportsReachAnIpv6Server) {
   const TestAuthority ca;
   testing::ServerOptions options;
   options.ipv6 = true;

@@ -1,5 +1,5 @@
-// Which certificates of a CA bundle lead to a trusted server: the same as for kubectl, whose TLS is
-// Go's crypto/x509.
+// Tests which certificates of a CA bundle make a server trusted. The result must be the same as
+// with kubectl, which uses Go's crypto/x509.
 #include <gmock/gmock.h>
 
 #include "unit/k8sclient/transport/transport_test.h"
@@ -14,7 +14,8 @@ using testing::TestCertificate;
 
 class TrustAnchorsTest : public TransportTest {
  protected:
-  // The error of a request to a server with this certificate; empty: it was answered.
+  // Sends a request to a server with this certificate. Returns the error, or an empty string on
+  // success.
   static std::string connect(const TestCertificate& server_certificate, const std::string& ca_pem) {
     testing::ServerOptions options;
     options.tls = server_certificate;
@@ -42,19 +43,19 @@ class TrustAnchorsTest : public TransportTest {
 
 INSTANTIATE_TEST_SUITE_P(Both, TrustAnchorsTest, ::testing::ValuesIn(allTransports()), kindName);
 
-TEST_P(TrustAnchorsTest, AnIntermediateAuthorityIsAnAnchorWithoutItsRoot) {
+TEST_P(TrustAnchorsTest, AnIntermediateCaIsTrustedWithoutItsRoot) {
   const TestCertificate server = intermediate_.server(here_);
   EXPECT_EQ(connect(server, intermediate_.pem()), "");
   EXPECT_EQ(connect(withChain(server, intermediate_), intermediate_.pem()), "");
   EXPECT_EQ(connect(withChain(server, intermediate_), root_.pem()), "");
 }
 
-TEST_P(TrustAnchorsTest, AServersOwnCertificateIsAnAnchor) {
+TEST_P(TrustAnchorsTest, AServerIsTrustedIfTheBundleHasItsOwnCertificate) {
   const TestCertificate server = intermediate_.server(here_);
   EXPECT_EQ(connect(server, server.cert_pem), "");
 }
 
-TEST_P(TrustAnchorsTest, DuringARotationBothAuthoritiesOfOneNameAreTrusted) {
+TEST_P(TrustAnchorsTest, TwoCasWithTheSameNameAreBothTrustedDuringARotation) {
   for (const bool old_identifiers : {false, true}) {
     for (const bool new_identifiers : {false, true}) {
       AuthorityOptions options;
@@ -70,7 +71,7 @@ TEST_P(TrustAnchorsTest, DuringARotationBothAuthoritiesOfOneNameAreTrusted) {
   }
 }
 
-TEST_P(TrustAnchorsTest, TheServerMaySendIntermediateAuthoritiesOfOneName) {
+TEST_P(TrustAnchorsTest, AChainMayHaveTwoIntermediateCasWithTheSameName) {
   AuthorityOptions options = below(root_);
   options.key_identifiers = false;
   const TestAuthority before("issuing", options);
@@ -84,20 +85,20 @@ TEST_P(TrustAnchorsTest, ARenewedAuthorityWithItsOldKeyIsTrusted) {
   AuthorityOptions options;
   options.key_of = &before;
   const TestAuthority renewed("kubernetes", options);
-  // The server's certificate names the old serial number as its issuer's.
+  // The server's certificate still refers to its issuer by the old serial number.
   EXPECT_EQ(connect(before.server(here_), renewed.pem()), "");
   options.expired = true;
   const TestAuthority expired("kubernetes", options);
   EXPECT_EQ(connect(before.server(here_), expired.pem() + renewed.pem()), "");
 }
 
-TEST_P(TrustAnchorsTest, WhatHasToBeRefusedIsRefused) {
+TEST_P(TrustAnchorsTest, ExpiredMismatchedAndWronglySignedCertificatesAreRefused) {
   using ::testing::HasSubstr;
   EXPECT_THAT(connect(intermediate_.server(here_, /*expired=*/true), intermediate_.pem()),
               HasSubstr("certificate has expired"));
   EXPECT_THAT(connect(intermediate_.server({"10.0.0.1"}), intermediate_.pem()),
               HasSubstr("IP address mismatch"));
-  // The root's other certificates are not the intermediate authority's.
+  // Trusting an intermediate CA does not trust other certificates that its root has signed.
   EXPECT_THAT(connect(root_.server(here_), intermediate_.pem()), HasSubstr("issuer certificate"));
   const TestAuthority same_name("kubernetes", below(root_));
   EXPECT_THAT(connect(same_name.server(here_), intermediate_.pem()),

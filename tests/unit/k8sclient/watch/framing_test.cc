@@ -1,4 +1,4 @@
-// How a stream is cut must not matter.
+// Tests that watch events are decoded correctly wherever the stream is split into chunks.
 #include "k8sclient/watch/line_splitter.h"
 #include "unit/k8sclient/watch/reflector_fixture.h"
 
@@ -68,7 +68,7 @@ TEST(LineSplitterTest, DropsEmptyLinesAndCarriageReturns) {
   EXPECT_EQ(splitter.pending(), 0U);
 }
 
-TEST(LineSplitterTest, LimitCountsTheWholeLineNotThePiece) {
+TEST(LineSplitterTest, LengthLimitAppliesToTheWholeLineAcrossChunks) {
   struct Case {
     std::vector<std::string> pieces;
     Verdict want;
@@ -90,7 +90,7 @@ TEST(LineSplitterTest, LimitCountsTheWholeLineNotThePiece) {
   }
 }
 
-TEST(LineSplitterTest, StopsWhenTheConsumerHasEnough) {
+TEST(LineSplitterTest, StopsWhenTheConsumerReturnsFalse) {
   LineSplitter splitter;
   int lines = 0;
   EXPECT_EQ(splitter.feed("a\nb\nc\n", [&](std::string_view) { return ++lines < 2; }),

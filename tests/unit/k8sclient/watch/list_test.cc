@@ -1,4 +1,5 @@
-// The list half of list and watch: paging, versions, what happens when they run out.
+// Tests how the reflector lists objects: paging, resource versions, and recovery from expired
+// versions and other errors.
 #include "unit/k8sclient/watch/reflector_fixture.h"
 
 namespace stowage::k8sclient {
@@ -18,7 +19,7 @@ ApiError tooLargeVersion() {
   return error;
 }
 
-TEST_F(ListTest, ListsAtZeroAndWatchesFromTheVersionOfTheList) {
+TEST_F(ListTest, ListsAtVersionZeroAndWatchesFromTheVersionOfTheList) {
   api_.answer(listJson("10", {podJson("a", "5"), podJson("b", "6")}));
   run();
   EXPECT_THAT(asked(), ElementsAre("GET limit=500&resourceVersion=0", "WATCH resourceVersion=10"));
@@ -44,7 +45,7 @@ TEST_F(ListTest, GoesOnAfterAnEmptyPageWithAContinueToken) {
   EXPECT_THAT(sink_.calls, ElementsAre("replaced c@3 at 10"));
 }
 
-TEST_F(ListTest, ListsInOnePieceWhenTheTokenExpiredOnPageTwo) {
+TEST_F(ListTest, ListsWithoutPagingWhenTheContinueTokenExpires) {
   api_.answer(listJson("10", {podJson("a", "1")}, "t1"))
       .fail(apiError(410, "Expired"))
       .answer(listJson("11", {podJson("b", "2")}));
@@ -54,7 +55,7 @@ TEST_F(ListTest, ListsInOnePieceWhenTheTokenExpiredOnPageTwo) {
   EXPECT_THAT(sink_.calls, ElementsAre("replaced b@2 at 11")) << "page one must be thrown away";
 }
 
-TEST_F(ListTest, ExpiredWatchListsAtTheLastVersionAndThenAtTheNewest) {
+TEST_F(ListTest, AfterAnExpiredWatchRelistsAtTheLastVersionAndThenAtTheNewest) {
   listFirst();
   api_.stream({errorLine(410, "Expired")})
       .fail(apiError(410, "Expired"))
@@ -74,7 +75,7 @@ TEST_F(ListTest, ExpiredFirstPageAtTheNewestVersionIsAnErrorWithBackoff) {
   EXPECT_THAT(waits(), ElementsAre(backoffStep(0)));
 }
 
-TEST_F(ListTest, VersionThatTheServerHasNotReachedListsAtTheNewest) {
+TEST_F(ListTest, ListsAtTheNewestVersionIfTheServerIsBehindTheRequestedOne) {
   listFirst();
   api_.stream({errorLine(410, "Expired")})
       .fail(tooLargeVersion())
@@ -85,7 +86,7 @@ TEST_F(ListTest, VersionThatTheServerHasNotReachedListsAtTheNewest) {
                           "GET resourceVersion=10", "GET limit=500", "WATCH resourceVersion=9"));
 }
 
-TEST_F(ListTest, AfterASuccessTheLastVersionIsUsedAgain) {
+TEST_F(ListTest, RelistUsesTheLastVersionAgainAfterASuccessfulList) {
   listFirst();
   api_.stream({errorLine(410, "Expired")})
       .fail(apiError(410, "Expired"))
@@ -96,7 +97,7 @@ TEST_F(ListTest, AfterASuccessTheLastVersionIsUsedAgain) {
   EXPECT_EQ(asked().at(5), "GET resourceVersion=20");
 }
 
-TEST_F(ListTest, ServerThatPagesAtZeroIsPagedOnEveryRelist) {
+TEST_F(ListTest, RelistsUsePagingIfTheServerPagedTheInitialList) {
   api_.answer(listJson("10", {}, "t1"))
       .answer(listJson("10", {}))
       .stream({errorLine(410, "Expired")})
@@ -113,7 +114,7 @@ TEST_F(ListTest, RefusedConnectionsBackOffUpToTheCap) {
                                    backoffStep(4), backoffStep(5), backoffStep(6), backoffStep(7)));
 }
 
-TEST_F(ListTest, RetryAfterOfTheServerIsTheLeastWait) {
+TEST_F(ListTest, WaitsAtLeastAsLongAsRetryAfter) {
   ApiError busy = apiError(429, "TooManyRequests");
   busy.retry_after_seconds = 7;
   api_.fail(busy).answer(listJson("1", {}));
@@ -142,7 +143,7 @@ TEST_F(ListTest, TypeThatIsNotServedIsTriedAgainWithBackoff) {
   EXPECT_THAT(sink_.calls, ElementsAre("replaced at 1"));
 }
 
-TEST_F(ListTest, AnswerAboveTheSizeLimitIsAskedForInPages) {
+TEST_F(ListTest, ListAboveTheSizeLimitIsRequestedAgainInPages) {
   ApiError big;
   big.code = base::Code::kResourceExhausted;
   big.message = "body above 256 MiB";
@@ -152,14 +153,14 @@ TEST_F(ListTest, AnswerAboveTheSizeLimitIsAskedForInPages) {
                                    "GET limit=500&continue=t", "WATCH resourceVersion=5"));
 }
 
-TEST_F(ListTest, ListThatIsNoJsonIsTriedAgain) {
+TEST_F(ListTest, ListIsRetriedIfTheResponseIsNotJson) {
   api_.answer("<html>gateway</html>").answer(listJson("1", {}));
   run();
   EXPECT_THAT(sink_.calls, ElementsAre("replaced at 1"));
   EXPECT_THAT(waits(), ElementsAre(backoffStep(0)));
 }
 
-TEST_F(ListTest, ContinueTokenThatRepeatsEndsTheList) {
+TEST_F(ListTest, ListStartsOverIfAContinueTokenRepeats) {
   api_.answer(listJson("1", {podJson("a", "1")}, "t"))
       .answer(listJson("1", {podJson("b", "1")}, "t"))
       .answer(listJson("2", {podJson("c", "2")}));

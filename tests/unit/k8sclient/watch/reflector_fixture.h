@@ -1,5 +1,6 @@
-// A Reflector<Pod> on the test's own thread, against a scripted API and a clock that steps: every
-// test runs to the end of its script and then looks at what was asked and what was delivered.
+// Runs a Reflector<Pod> on the test's own thread, with a scripted API and a clock that skips
+// sleeps. Each test runs its script to the end, and then checks the requests and the delivered
+// objects.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -56,7 +57,7 @@ inline std::string errorLine(int code, std::string_view reason) {
                    std::to_string(code) + "}");
 }
 
-// What was delivered, one line per call.
+// Records each call from the reflector as one line.
 class RecordingSink final : public ReflectorSink<kubeapi::Pod> {
  public:
   void replaced(std::vector<Object> items, const std::vector<std::string>& unread,
@@ -96,14 +97,15 @@ class ReflectorTest : public ::testing::Test {
     api_.stopAtEnd(stop_);
   }
 
-  // Runs until the script is at its end.
+  // Runs the reflector until all scripted responses are used up.
   void run() {
     reflector_ = std::make_unique<Reflector<kubeapi::Pod>>(options_, api_, sink_, clock_, 1,
                                                            base::nullMetricSink());
     reflector_->run(stop_.get_token());
   }
 
-  // The calls, without the random timeouts; the last one, which ended the test, is left out.
+  // Returns the reflector's requests, without the path, the common watch parameters and the random
+  // timeouts.
   std::vector<std::string> asked() const {
     std::vector<std::string> lines;
     for (std::string line : api_.asked()) {
@@ -125,7 +127,7 @@ class ReflectorTest : public ::testing::Test {
     return lines;
   }
 
-  // The waits that lie between calls, in seconds.
+  // Returns how long the reflector slept between requests, in seconds.
   std::vector<double> waits() const {
     std::vector<double> out;
     for (const base::Duration sleep : clock_.sleeps()) {
@@ -134,7 +136,7 @@ class ReflectorTest : public ::testing::Test {
     return out;
   }
 
-  // A list with pod a at version 10, and then the watch that the test is about.
+  // Scripts an initial list at version 10 that contains pod "a".
   void listFirst() { api_.answer(listJson("10", {podJson("a", "5")})); }
 
   testing::ScriptedApiClient api_;
@@ -145,7 +147,8 @@ class ReflectorTest : public ::testing::Test {
   std::unique_ptr<Reflector<kubeapi::Pod>> reflector_;
 };
 
-// First waits of the backoff: d in [0.8, 1.6), [1.6, 3.2), ...
+// Matches the backoff of the given step, in seconds: [0.8, 1.6) for step 0, [1.6, 3.2) for step 1,
+// and so on.
 inline ::testing::Matcher<double> backoffStep(int step) {
   const double least = std::min(0.8 * (1 << step), 30.0);
   return ::testing::AllOf(::testing::Ge(least), ::testing::Lt(2 * least));

@@ -1,4 +1,4 @@
-// The reflector on its own thread: stopping, and a consumer that blocks.
+// Tests the reflector on its own thread: stopping it, and delivering to a consumer that blocks.
 #include <future>
 
 #include "base/bounded_queue.h"
@@ -27,7 +27,7 @@ TEST(ReflectorThreadTest, StopsWhileTheStreamIsSilent) {
   reflector.start();
   ASSERT_TRUE(api.waitForCalls(2));
   EXPECT_TRUE(cache.synced());
-  reflector.stop();  // would hang here
+  reflector.stop();  // This would hang if stop() did not interrupt the stream.
   EXPECT_EQ(cache.size(), 1U);
 }
 
@@ -52,8 +52,8 @@ TEST(ReflectorThreadTest, StopsWithoutHavingBeenStarted) {
   EXPECT_FALSE(reflector.health().synced);
 }
 
-// The consumer is slower than the idle limit: the transport may take that for silence and end the
-// stream. Nothing is lost and nothing comes twice, and no list is needed.
+// If the consumer blocks for longer than the idle timeout, the transport may end the stream. The
+// reflector must resume without a relist, and without losing or repeating an event.
 TEST(ReflectorThreadTest, ConsumerThatBlocksLosesNothing) {
   class BlockingSink final : public ReflectorSink<kubeapi::Pod> {
    public:
@@ -76,7 +76,7 @@ TEST(ReflectorThreadTest, ConsumerThatBlocksLosesNothing) {
   api.handleStream(
       [&](const testing::AskedCall&, const std::stop_token&,
           const std::function<bool(std::string_view)>& on_data) -> ApiResult<StreamEnd> {
-        // "replaced" fills the queue; this blocks until the test takes it out, long after.
+        // The "replaced" entry fills the queue, so this call blocks until the test pops that entry.
         on_data(eventLine("ADDED", podJson("b", "11")));
         return StreamEnd{StreamEnd::Reason::kIdle, "no byte for 180 s"};
       });

@@ -1,4 +1,5 @@
-// A resource that the server refuses is reported once, and so is the end of the refusal.
+// Tests that the reflector reports once that the server refuses a resource, and once that the
+// refusal has ended.
 #include "testing/api/scripted_api_client.h"
 #include "unit/k8sclient/watch/reflector_fixture.h"
 
@@ -22,7 +23,7 @@ std::vector<std::string> reportedOf(testing::ScriptedApiClient& api, bool use_wa
   return reported;
 }
 
-TEST(ReflectorRefusal, IsToldOnceUntilAListArrives) {
+TEST(ReflectorRefusal, IsReportedOnceForEachReasonAndClearedByASuccessfulList) {
   testing::ScriptedApiClient api;
   api.fail(testing::apiError(403, "Forbidden", "no right"))
       .fail(testing::apiError(403, "Forbidden", "no right"))
@@ -31,7 +32,7 @@ TEST(ReflectorRefusal, IsToldOnceUntilAListArrives) {
   EXPECT_THAT(reportedOf(api, false), ElementsAre("no right", "not served", ""));
 }
 
-TEST(ReflectorRefusal, OtherTroubleIsNone) {
+TEST(ReflectorRefusal, IsNotReportedForConnectionOrServerErrors) {
   testing::ScriptedApiClient api;
   api.fail(testing::unreachable())
       .fail(testing::apiError(500, "InternalError", "broken"))
@@ -39,7 +40,7 @@ TEST(ReflectorRefusal, OtherTroubleIsNone) {
   EXPECT_THAT(reportedOf(api, false), ElementsAre());
 }
 
-TEST(ReflectorRefusal, OfARunningWatchEndsWithTheListThatFollows) {
+TEST(ReflectorRefusal, IsReportedForARefusedWatchAndClearedByTheNextList) {
   testing::ScriptedApiClient api;
   api.answer(listJson("10", {}))
       .refuseStream(testing::apiError(403, "Forbidden", "no right any more"))
@@ -47,7 +48,7 @@ TEST(ReflectorRefusal, OfARunningWatchEndsWithTheListThatFollows) {
   EXPECT_THAT(reportedOf(api, false), ElementsAre("no right any more", ""));
 }
 
-// How many lines one reflector writes about what it fails by.
+// Runs a reflector, and returns how many "list failed" lines it logs.
 std::ptrdiff_t complaintsAbout(testing::ScriptedApiClient& api) {
   ::testing::internal::CaptureStderr();
   reportedOf(api, false);
@@ -57,14 +58,14 @@ std::ptrdiff_t complaintsAbout(testing::ScriptedApiClient& api) {
   return lines;
 }
 
-TEST(ReflectorComplaints, AreOneLineAsLongAsTheyAreTheSame) {
+TEST(ReflectorComplaints, RepeatedErrorsAreLoggedOnce) {
   testing::ScriptedApiClient api;
   for (int i = 0; i < 6; ++i) api.fail(testing::apiError(403, "Forbidden", "no right"));
   api.fail(testing::apiError(404, "NotFound", "not served")).answer(listJson("10", {}));
   EXPECT_EQ(complaintsAbout(api), 2);
 }
 
-TEST(ReflectorComplaints, AboutTheServerAsAWholeAreTheClientsToMake) {
+TEST(ReflectorComplaints, ConnectionAndAuthenticationErrorsAreNotLoggedByTheReflector) {
   testing::ScriptedApiClient api;
   for (int i = 0; i < 3; ++i) api.fail(testing::unreachable());
   api.fail(testing::apiError(401, "Unauthorized", "Unauthorized")).answer(listJson("10", {}));

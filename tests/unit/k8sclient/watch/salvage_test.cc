@@ -1,4 +1,5 @@
-// What an object holds must not look free because the object cannot be decoded.
+// Tests that an object that cannot be decoded is partly recovered, so that the resources it uses do
+// not appear to be free.
 #include <gtest/gtest.h>
 
 #include "k8sclient/cache/object_cache.h"
@@ -10,7 +11,8 @@
 namespace stowage::k8sclient {
 namespace {
 
-// The object "a" as a list and a watch deliver it. Null: both skip it.
+// Delivers an undecodable object "a" with these fields through a list and a watch. Returns the
+// cached object, or null if it was skipped.
 template <typename T>
 std::shared_ptr<const T> salvaged(const std::string& fields, bool salvages = true) {
   const std::string object = R"({"metadata": {"name": "a", "generation": "x"}, )" + fields + "}";
@@ -30,7 +32,7 @@ std::shared_ptr<const T> salvaged(const std::string& fields, bool salvages = tru
   return listed;
 }
 
-TEST(Salvage, ABoundPodKeepsItsRoomAndAWaitingOneIsSkipped) {
+TEST(Salvage, ABoundPodKeepsItsRequestsAndAPendingPodIsSkipped) {
   const std::string containers =
       R"("containers": [{"resources": {"requests": {"cpu": "2", "memory": "much"}}}]})";
   const std::string bound = R"("spec": {"nodeName": "n", )" + containers;

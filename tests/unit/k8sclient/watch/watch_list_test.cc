@@ -1,4 +1,5 @@
-// Streaming lists (WatchList), and how the reflector does without them.
+// Tests streaming lists (WatchList) and the fallback to ordinary lists. The end bookmark is the one
+// with the annotation k8s.io/initial-events-end.
 #include "unit/k8sclient/watch/reflector_fixture.h"
 
 namespace stowage::k8sclient {
@@ -23,7 +24,7 @@ class WatchListTest : public ReflectorTest {
   }
 };
 
-TEST_F(WatchListTest, DeliversTheSnapshotAtItsMarkAndGoesOnWithTheSameStream) {
+TEST_F(WatchListTest, DeliversTheListAtTheEndBookmarkAndKeepsWatchingTheSameStream) {
   api_.stream({eventLine("ADDED", podJson("a", "7")), eventLine("ADDED", podJson("b", "3")),
                bookmarkLine("10", true), eventLine("MODIFIED", podJson("a", "11"))});
   run();
@@ -32,7 +33,7 @@ TEST_F(WatchListTest, DeliversTheSnapshotAtItsMarkAndGoesOnWithTheSameStream) {
   EXPECT_TRUE(reflector_->health().synced);
 }
 
-TEST_F(WatchListTest, ChangesBeforeTheMarkAreInTheSnapshot) {
+TEST_F(WatchListTest, ChangesBeforeTheEndBookmarkArePartOfTheList) {
   api_.stream({eventLine("ADDED", podJson("a", "7")), eventLine("ADDED", podJson("b", "8")),
                eventLine("MODIFIED", podJson("a", "9")), eventLine("DELETED", podJson("b", "10")),
                bookmarkLine("10", true)});
@@ -40,13 +41,13 @@ TEST_F(WatchListTest, ChangesBeforeTheMarkAreInTheSnapshot) {
   EXPECT_THAT(sink_.calls, ElementsAre("replaced a@9 at 10"));
 }
 
-TEST_F(WatchListTest, PlainBookmarkBeforeTheMarkMeansNothing) {
+TEST_F(WatchListTest, OrdinaryBookmarkDoesNotEndTheList) {
   api_.stream({eventLine("ADDED", podJson("a", "7")), bookmarkLine("8"), bookmarkLine("9", true)});
   run();
   EXPECT_THAT(sink_.calls, ElementsAre("replaced a@7 at 9"));
 }
 
-TEST_F(WatchListTest, ServerThatCannotIsNeverAskedAgain) {
+TEST_F(WatchListTest, StreamingIsNotTriedAgainIfTheServerDoesNotSupportIt) {
   for (const int status : {422, 400, 405}) {
     testing::ScriptedApiClient api;
     std::stop_source stop;
@@ -72,7 +73,7 @@ TEST_F(WatchListTest, FallingBackDoesNotWait) {
   EXPECT_THAT(waits(), IsEmpty());
 }
 
-TEST_F(WatchListTest, FallingBackIsNoErrorUnlessTheListFails) {
+TEST_F(WatchListTest, FallbackReportsAnErrorOnlyIfTheListAlsoFails) {
   std::vector<std::string> errors;
   options_.on_error = [&](const std::string& error) { errors.push_back(error); };
   api_.refuseStream(apiError(422, "Invalid", "sendInitialEvents is forbidden"))
@@ -81,20 +82,20 @@ TEST_F(WatchListTest, FallingBackIsNoErrorUnlessTheListFails) {
   EXPECT_THAT(errors, ElementsAre("list failed (rejected): unknown field label"));
 }
 
-TEST_F(WatchListTest, MissingPermissionToWatchStillLists) {
+TEST_F(WatchListTest, FallsBackToAListIfWatchingIsForbidden) {
   api_.refuseStream(apiError(403, "Forbidden")).answer(listJson("10", {podJson("a", "5")}));
   run();
   EXPECT_THAT(sink_.calls, ElementsAre("replaced a@5 at 10"));
 }
 
-TEST_F(WatchListTest, RefusedConnectionWaitsAndAsksForTheStreamAgain) {
+TEST_F(WatchListTest, RetriesStreamingWithBackoffAfterARefusedConnection) {
   api_.refuseStream(unreachable()).stream({bookmarkLine("3", true)});
   run();
   EXPECT_THAT(asked(), ElementsAre(kStreamList, kStreamList, "WATCH resourceVersion=3"));
   EXPECT_THAT(waits(), ElementsAre(backoffStep(0)));
 }
 
-TEST_F(WatchListTest, StreamWithoutItsMarkDeliversNothingAndFallsBackTheSecondTime) {
+TEST_F(WatchListTest, FallsBackToAListAfterTwoStreamsWithoutAnEndBookmark) {
   api_.stream({eventLine("ADDED", podJson("a", "7"))}, End::kTruncated)
       .stream({eventLine("ADDED", podJson("b", "7"))}, End::kIdle,
               [&] { clock_.advance(seconds(180)); })
@@ -106,7 +107,7 @@ TEST_F(WatchListTest, StreamWithoutItsMarkDeliversNothingAndFallsBackTheSecondTi
   EXPECT_EQ(waits().size(), 2U);
 }
 
-TEST_F(WatchListTest, RelistIsAStreamFromTheLastVersionAndThenFromTheNewest) {
+TEST_F(WatchListTest, RelistStreamsFromTheLastVersionAndThenFromTheNewest) {
   api_.stream({bookmarkLine("10", true), errorLine(410, "Expired")})
       .refuseStream(apiError(410, "Expired"))
       .stream({eventLine("ADDED", podJson("a", "15")), bookmarkLine("20", true)});
@@ -116,21 +117,21 @@ TEST_F(WatchListTest, RelistIsAStreamFromTheLastVersionAndThenFromTheNewest) {
   EXPECT_THAT(sink_.calls, ElementsAre("replaced at 10", "replaced a@15 at 20"));
 }
 
-TEST_F(WatchListTest, BadObjectOfTheSnapshotIsNamedAtItsDelivery) {
+TEST_F(WatchListTest, UndecodableObjectIsReportedWhenTheListIsDelivered) {
   api_.stream({eventLine("ADDED", podJson("a", "7", R"(,"spec":[])")),
                eventLine("ADDED", podJson("b", "8")), bookmarkLine("9", true)});
   run();
   EXPECT_THAT(sink_.calls, ElementsAre("bad ns/a", "replaced b@8 unread:ns/a at 9"));
 }
 
-TEST_F(WatchListTest, GarbageBeforeTheMarkThrowsTheSnapshotAway) {
+TEST_F(WatchListTest, GarbageBeforeTheEndBookmarkDiscardsThePartialList) {
   api_.stream({eventLine("ADDED", podJson("a", "7")), "garbage\n"})
       .stream({eventLine("ADDED", podJson("b", "8")), bookmarkLine("9", true)});
   run();
   EXPECT_THAT(sink_.calls, ElementsAre("replaced b@8 at 9"));
 }
 
-TEST_F(WatchListTest, WarnsWhenTheMarkIsTenSecondsLate) {
+TEST_F(WatchListTest, WarnsIfTheEndBookmarkTakesMoreThanTenSeconds) {
   ::testing::internal::CaptureStderr();
   api_.handleStream(
       [this](const testing::AskedCall&, const std::stop_token&,

@@ -1,4 +1,5 @@
-// The watch half of list and watch: events, how streams end, and what is asked next.
+// Tests how the reflector watches: the delivery of events, the ways in which a stream ends, and the
+// request that follows.
 #include "unit/k8sclient/watch/reflector_fixture.h"
 
 namespace stowage::k8sclient {
@@ -18,13 +19,13 @@ constexpr const char* kVersionAsked =
 class WatchTest : public ReflectorTest {
  protected:
   WatchTest() { listFirst(); }
-  // What was asked after the first list and watch.
+  // Returns the requests after the first list and the first watch.
   std::vector<std::string> askedAfterFirstWatch() const {
     auto lines = asked();
     lines.erase(lines.begin(), lines.begin() + 2);
     return lines;
   }
-  // What was delivered after the first list.
+  // Returns the deliveries after the first list.
   std::vector<std::string> changes() const { return {sink_.calls.begin() + 1, sink_.calls.end()}; }
 };
 
@@ -44,14 +45,14 @@ TEST_F(WatchTest, BookmarkMovesTheVersionAndDeliversNothing) {
   EXPECT_EQ(reflector_->health().last_resource_version, "42");
 }
 
-TEST_F(WatchTest, ProperEndIsTakenUpAtOnceWithoutAList) {
+TEST_F(WatchTest, WatchResumesAtOnceWithoutAListAfterANormalEnd) {
   api_.stream({}, End::kComplete, [&] { clock_.advance(seconds(400)); });
   run();
   EXPECT_THAT(askedAfterFirstWatch(), ElementsAre("WATCH resourceVersion=10"));
   EXPECT_THAT(waits(), IsEmpty());
 }
 
-TEST_F(WatchTest, EndWithinASecondWithoutEventsWaitsAndLists) {
+TEST_F(WatchTest, BacksOffAndRelistsIfAWatchEndsWithinASecondWithoutEvents) {
   api_.stream({}, End::kComplete, [&] { clock_.advance(std::chrono::milliseconds(900)); });
   api_.answer(listJson("11", {}));
   run();
@@ -60,14 +61,14 @@ TEST_F(WatchTest, EndWithinASecondWithoutEventsWaitsAndLists) {
   EXPECT_THAT(waits(), ElementsAre(backoffStep(0)));
 }
 
-TEST_F(WatchTest, EndWithinASecondAfterAnEventIsNormal) {
+TEST_F(WatchTest, ResumesAtOnceIfAShortWatchDeliveredAnEvent) {
   api_.stream({eventLine("ADDED", podJson("b", "11"))});
   run();
   EXPECT_THAT(askedAfterFirstWatch(), ElementsAre("WATCH resourceVersion=11"));
   EXPECT_THAT(waits(), IsEmpty());
 }
 
-TEST_F(WatchTest, RefusedConnectionWaitsAndWatchesAgainWithoutAList) {
+TEST_F(WatchTest, ResumesWithBackoffAndWithoutARelistAfterARefusedConnection) {
   api_.refuseStream(unreachable()).fail(unreachable()).answer(listJson("12", {podJson("a", "5")}));
   run();
   EXPECT_THAT(askedAfterFirstWatch(),
@@ -76,8 +77,8 @@ TEST_F(WatchTest, RefusedConnectionWaitsAndWatchesAgainWithoutAList) {
   EXPECT_THAT(changes(), IsEmpty());
 }
 
-// etcd was restored from a backup: the watch would be accepted, and say nothing until the versions
-// have caught up.
+// After etcd is restored from a backup, the server would accept a watch from the old, higher
+// version. That watch would deliver nothing until the server's version catches up.
 class WatchAfterRestoreTest : public WatchTest {
  protected:
   void expectANewList() {
@@ -88,16 +89,16 @@ class WatchAfterRestoreTest : public WatchTest {
     EXPECT_EQ(asked().back(), "WATCH resourceVersion=4");
   }
 };
-TEST_F(WatchAfterRestoreTest, ListsAnewWhenItComesBackFromAnOutage) {
+TEST_F(WatchAfterRestoreTest, RelistsIfTheServerIsBehindAfterAnOutage) {
   api_.refuseStream(unreachable());
   expectANewList();
 }
-TEST_F(WatchAfterRestoreTest, ListsAnewWhenNotEvenBookmarksCome) {
+TEST_F(WatchAfterRestoreTest, RelistsIfTheServerIsBehindAfterAnIdleWatch) {
   api_.stream({}, End::kIdle, [&] { clock_.advance(seconds(180)); });
   expectANewList();
 }
 
-TEST_F(WatchTest, ErrorEventsAndRefusalsLeadToTheRightNextCall) {
+TEST_F(WatchTest, TheErrorCodeDecidesWhetherToRelistOrResume) {
   struct Case {
     const char* name;
     int code;
@@ -142,8 +143,9 @@ TEST_F(WatchTest, ErrorEventsAndRefusalsLeadToTheRightNextCall) {
   }
 }
 
-TEST_F(WatchTest, InternalErrorsThatLastLongerThanTheirBudgetLeadToAList) {
-  // Waits of 0.8.., 1.6.., 3.2.., 6.4.., 12.8.. s: thirty seconds have passed after five or six.
+TEST_F(WatchTest, RelistsIfInternalErrorsLastForThirtySeconds) {
+  // The backoffs are at least 0.8, 1.6, 3.2, 6.4 and 12.8 seconds, so thirty seconds pass after
+  // five or six errors.
   for (int i = 0; i < 7; ++i) api_.stream({errorLine(500, "InternalError")});
   run();
   const auto lines = askedAfterFirstWatch();
@@ -153,7 +155,7 @@ TEST_F(WatchTest, InternalErrorsThatLastLongerThanTheirBudgetLeadToAList) {
   EXPECT_GE(list - lines.begin(), 3);
 }
 
-TEST_F(WatchTest, EventAfterAnInternalErrorRenewsTheBudget) {
+TEST_F(WatchTest, AnEventResetsTheTimeLimitForInternalErrors) {
   api_.stream({errorLine(500, "InternalError")})
       .stream({eventLine("ADDED", podJson("b", "11"))}, End::kComplete,
               [&] { clock_.advance(seconds(60)); })
@@ -162,7 +164,7 @@ TEST_F(WatchTest, EventAfterAnInternalErrorRenewsTheBudget) {
   EXPECT_EQ(askedAfterFirstWatch().back(), "WATCH resourceVersion=11");
 }
 
-TEST_F(WatchTest, SilencePastTheLimitWatchesAgainAtTheLastVersion) {
+TEST_F(WatchTest, ResumesFromTheLastVersionAfterTheIdleTimeout) {
   api_.stream({eventLine("ADDED", podJson("b", "11"))}, End::kIdle,
               [&] { clock_.advance(seconds(180)); });
   run();
@@ -172,7 +174,7 @@ TEST_F(WatchTest, SilencePastTheLimitWatchesAgainAtTheLastVersion) {
   EXPECT_GE(reflector_->health().last_event_age, seconds(180));
 }
 
-TEST_F(WatchTest, CutInTheMiddleOfAnEventLosesOnlyThatEventAndAsksForItAgain) {
+TEST_F(WatchTest, ResumesFromTheLastCompleteEventAfterATruncatedStream) {
   const std::string line = eventLine("ADDED", podJson("b", "11"));
   api_.stream({line, eventLine("ADDED", podJson("c", "12")).substr(0, 40)}, End::kTruncated);
   api_.stream({eventLine("ADDED", podJson("c", "12"))});
@@ -220,7 +222,7 @@ TEST_F(WatchTest, BadObjectIsSkippedAndTheStreamGoesOnAfterIt) {
   EXPECT_THAT(askedAfterFirstWatch(), ElementsAre("WATCH resourceVersion=13"));
 }
 
-TEST_F(WatchTest, VersionOfABadObjectIsTakenToo) {
+TEST_F(WatchTest, AnUndecodableObjectStillAdvancesTheVersion) {
   api_.stream({eventLine("MODIFIED", podJson("a", "11", R"(,"spec":{"containers":"many"})"))});
   run();
   EXPECT_THAT(askedAfterFirstWatch(), ElementsAre("WATCH resourceVersion=11"));
@@ -274,8 +276,9 @@ TEST_F(WatchTest, BackoffStartsOverAfterTwoQuietMinutes) {
                                    backoffStep(0)));
 }
 
-TEST_F(WatchTest, MadeUpAddedEventsOfAnOpenWatchDoNotMoveTheVersion) {
-  // A list without a version makes the watch begin at "": its first events are in no order.
+TEST_F(WatchTest, SyntheticAddedEventsDoNotAdvanceTheVersion) {
+  // If the list has no version, the watch starts without one. The server then sends synthetic ADDED
+  // events, which are not in version order.
   testing::ScriptedApiClient api;
   api.stopAtEnd(stop_);
   api.answer(listJson("", {}))

@@ -16,7 +16,8 @@ TEST(OperationRecord, IsReadAsItWasWritten) {
   }
 }
 
-// Records of earlier versions stay on pods over an upgrade of the operator.
+// Records that an earlier version wrote stay on the pods when the operator is upgraded, so the
+// format must not change.
 TEST(OperationRecord, HasTheFormOfEarlierVersions) {
   Operation operation{"u/Update/r/1", OperationKind::kUpdate, "r",
                       *base::parseTime("2026-01-02T00:00:30Z")};
@@ -33,7 +34,7 @@ TEST(OperationRecord, HasTheFormOfEarlierVersions) {
 }
 
 // Any user who may patch the pod can write the annotation.
-TEST(OperationRecord, ToleratesWhatOthersWrote) {
+TEST(OperationRecord, ToleratesMalformedOptionalFieldsAndRefusesInvalidRecords) {
   for (const char* was :
        {"7", "[7]", R"([{"name":7,"restarts":"x"}])", R"([{"restarts":1e300}])"}) {
     const auto read = decodeOperation(
