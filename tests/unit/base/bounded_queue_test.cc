@@ -1,4 +1,5 @@
-// The hand-over queue: order, limits, closing, stopping, and no value lost between threads.
+// Tests the order, capacity, closing and stopping of BoundedQueue, and that concurrent use loses no
+// value.
 #include "base/bounded_queue.h"
 
 #include <gtest/gtest.h>
@@ -33,7 +34,7 @@ TEST(BoundedQueue, TryPushRefusesAboveTheLimit) {
   EXPECT_TRUE(queue.tryPush(3));
 }
 
-TEST(BoundedQueue, AClosedQueueIsEmptiedAndThenEnds) {
+TEST(BoundedQueue, AClosedQueueRefusesPushesButReturnsItsRemainingValues) {
   BoundedQueue<int> queue(3);
   EXPECT_TRUE(queue.tryPush(1));
   queue.close();
@@ -82,7 +83,7 @@ TEST(BoundedQueue, StoppingWakesAWaitingConsumer) {
   EXPECT_FALSE(got);
 }
 
-TEST(BoundedQueue, AProducerWaitsForAFreePlace) {
+TEST(BoundedQueue, PushBlocksWhileTheQueueIsFull) {
   BoundedQueue<int> queue(1);
   ASSERT_TRUE(queue.tryPush(1));
   std::jthread producer([&] { EXPECT_TRUE(queue.push(2, {})); });
@@ -90,7 +91,7 @@ TEST(BoundedQueue, AProducerWaitsForAFreePlace) {
   EXPECT_EQ(queue.pop({}), 2);
 }
 
-TEST(BoundedQueue, ADrainLetsAllWaitingProducersGoOn) {
+TEST(BoundedQueue, DrainUnblocksAllWaitingProducers) {
   constexpr int kProducers = 4;
   BoundedQueue<int> queue(kProducers);
   for (int i = 0; i < kProducers; ++i) ASSERT_TRUE(queue.tryPush(i));
@@ -108,9 +109,9 @@ TEST(BoundedQueue, ADrainLetsAllWaitingProducersGoOn) {
   EXPECT_EQ(queue.size(), kProducers);
 }
 
-// One value wakes one consumer. One that is stopped as it is woken must not let the value lie while
-// others wait for it.
-TEST(BoundedQueue, StoppedConsumersTakeNoWakeUpFromOthers) {
+// Each value wakes one consumer. If that consumer is stopped at the same moment, another waiting
+// consumer must still get the value.
+TEST(BoundedQueue, OtherConsumersGetTheValueWhenAWokenConsumerIsStopped) {
   for (int round = 0; round < 500; ++round) {
     BoundedQueue<int> queue(4);
     std::atomic<int> taken = 0;
@@ -130,7 +131,7 @@ TEST(BoundedQueue, StoppedConsumersTakeNoWakeUpFromOthers) {
   }
 }
 
-TEST(BoundedQueue, NothingIsLostOrDoubledBetweenManyThreads) {
+TEST(BoundedQueue, NoValueIsLostOrDuplicatedWithManyThreads) {
   constexpr int kProducers = 4;
   constexpr int kConsumers = 4;
   constexpr int kEach = 5'000;

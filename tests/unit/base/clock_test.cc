@@ -1,4 +1,5 @@
-// Clocks: time that moves only when told to, and waiting that ends when it should.
+// Tests that ManualClock moves only when advanced, and that sleeping on a clock ends at the
+// deadline or on a stop request.
 #include "base/clock.h"
 
 #include <gtest/gtest.h>
@@ -46,7 +47,7 @@ TEST(ManualClock, SleepersWakeInTheOrderOfTheirDeadlines) {
   EXPECT_EQ(clock.sleepers(), 0);
 }
 
-TEST(ManualClock, APassedDeadlineDoesNotSleep) {
+TEST(ManualClock, SleepReturnsAtOnceIfTheDeadlineHasPassed) {
   ManualClock clock;
   EXPECT_TRUE(clock.sleepUntil(clock.now(), {}));
   EXPECT_TRUE(clock.sleepFor(seconds(-5), {}));
@@ -64,7 +65,7 @@ TEST(ManualClock, StoppingEndsTheSleep) {
   EXPECT_FALSE(finished);
 }
 
-TEST(ManualClock, WaitingForSleepersHasALimit) {
+TEST(ManualClock, WaitForSleepersTimesOutIfNoThreadSleeps) {
   const ManualClock clock;
   EXPECT_FALSE(clock.waitForSleepers(1, milliseconds(5)));
 }

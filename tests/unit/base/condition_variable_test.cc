@@ -36,7 +36,8 @@ TEST(ConditionVariable, AStopOrTheDeadlineEndsTheWait) {
   };
   waitInVain({}, SystemClock().now() + std::chrono::milliseconds(1));
   waitInVain({}, SteadyTime::min());
-  // Each thread is stopped at once: before, while or after it begins to wait.
+  // Each thread is stopped at once, so the stop may come before, during or after the start of its
+  // wait.
   for (int i = 0; i < 200; ++i) const std::jthread stopped(waitInVain, SteadyTime::max());
 }
 

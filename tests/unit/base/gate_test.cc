@@ -1,4 +1,4 @@
-// Gate and StopTree: orderly stop.
+// Tests Gate and StopTree, which shut down concurrent work in an orderly way.
 #include "base/gate.h"
 
 #include <gtest/gtest.h>
@@ -24,7 +24,7 @@ TEST(Gate, RefusesEntryOnceClosed) {
   EXPECT_TRUE(gate.closeAndWait(milliseconds(1)));
 }
 
-TEST(Gate, ClosingGivesUpWhileWorkIsInside) {
+TEST(Gate, CloseTimesOutWhileAPassIsHeld) {
   Gate gate;
   Gate::Pass pass = gate.enter();
   EXPECT_FALSE(gate.closeAndWait(milliseconds(5)));
@@ -58,7 +58,7 @@ TEST(Gate, ClosingWaitsForTheWorkOfOtherThreads) {
   EXPECT_TRUE(refused);
 }
 
-TEST(GateDeathTest, DestroyingAGateWithWorkInsideEndsTheProcess) {
+TEST(GateDeathTest, DestroyingAGateAbortsWhileAPassIsHeld) {
   EXPECT_DEATH(
       {
         std::optional<Gate> gate(std::in_place);
@@ -68,7 +68,7 @@ TEST(GateDeathTest, DestroyingAGateWithWorkInsideEndsTheProcess) {
       "gate destroyed while work is inside");
 }
 
-TEST(StopTree, StopFlowsDownAndNotUp) {
+TEST(StopTree, StopReachesChildrenButNotTheParent) {
   StopTree root;
   StopTree left(root.token());
   StopTree right(root.token());

@@ -1,4 +1,4 @@
-// The log when nobody reads it: a process like that goes on.
+// Tests that a process keeps running when its log output is not being read.
 #include "base/log.h"
 
 #include <gtest/gtest.h>
@@ -17,20 +17,22 @@
 namespace stowage::base {
 namespace {
 
-// A process of its own, which is the only one that logs this way here. It ends as `work` says.
+// Runs `work` in a child process that logs into the pipe, so that the logging setup does not affect
+// other tests. The child exits with the result of `work`.
 template <typename Work>
 pid_t logInto(const std::array<int, 2>& pipe, const Work& work) {
   const pid_t child = fork();
   if (child != 0) return child;
   dup2(pipe[1], STDERR_FILENO);
   setUpLogging(LogFormat::kJson, 0);
-  // Not _exit(): ThreadSanitizer flushes standard error there, and waits for who does not read it.
+  // Avoid _exit(), in which ThreadSanitizer flushes standard error and would block on the full
+  // pipe.
   syscall(SYS_exit_group, work());
   return child;
 }
 
-// The container runtime hangs, and the pipe to it is full.
-TEST(Log, AReaderThatHangsBlocksNoCaller) {
+// This happens when the container runtime hangs and the log pipe fills up.
+TEST(Log, LoggingDoesNotBlockWhenTheReaderHangs) {
   std::array<int, 2> ends{};
   ASSERT_EQ(pipe(ends.data()), 0);
   const pid_t child = logInto(ends, [] {
@@ -60,7 +62,7 @@ std::string readAll(int descriptor) {
   return text;
 }
 
-TEST(Log, TheOldestLinesAreDroppedAndCounted) {
+TEST(Log, TheOldestLinesAreDroppedAndCountedWhenTheBufferIsFull) {
   constexpr int kLines = 20'000;
   std::array<int, 2> ends{};
   std::array<int, 2> logged{};
@@ -93,7 +95,7 @@ TEST(Log, TheOldestLinesAreDroppedAndCounted) {
   EXPECT_EQ(numbers[numbers.size() - 4096], kLines - 4095) << "the newest 4,096 lines are kept";
 }
 
-TEST(Log, WhatIsSaidBeforeTheEndIsWritten) {
+TEST(Log, FinishLoggingWritesTheBufferedLines) {
   std::array<int, 2> ends{};
   ASSERT_EQ(pipe(ends.data()), 0);
   const pid_t child = logInto(ends, [] {

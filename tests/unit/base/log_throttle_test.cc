@@ -21,12 +21,12 @@ TEST(LogThrottle, OtherMessagesAreLogged) {
   const SteadyTime start{seconds(1000)};
   EXPECT_TRUE(repeats.allow("refused", start));
   EXPECT_TRUE(repeats.allow("timed out", start));
-  // Two that take turns, as a watch and its list do.
+  // Two alternating messages are both suppressed. A failing watch and its list log like this.
   EXPECT_FALSE(repeats.allow("refused", start + seconds(1)));
   EXPECT_FALSE(repeats.allow("timed out", start + seconds(2)));
 }
 
-TEST(LogThrottle, OnlyAFewAreRemembered) {
+TEST(LogThrottle, OldMessagesAreForgottenAfterManyDifferentOnes) {
   LogThrottle repeats(seconds(60));
   const SteadyTime start{seconds(1000)};
   for (int i = 0; i < 100; ++i) EXPECT_TRUE(repeats.allow(std::to_string(i), start));
@@ -34,7 +34,7 @@ TEST(LogThrottle, OnlyAFewAreRemembered) {
   EXPECT_TRUE(repeats.allow("0", start));
 }
 
-TEST(LogThrottle, AfterASuccessTheSameMessageIsLogged) {
+TEST(LogThrottle, TheSameMessageIsLoggedAgainAfterForget) {
   LogThrottle repeats(seconds(60));
   const SteadyTime start{seconds(1000)};
   EXPECT_TRUE(repeats.allow("refused", start));

@@ -7,7 +7,7 @@
 namespace stowage::base {
 namespace {
 
-// std::mutex may not be tried by the thread that holds it.
+// Uses another thread, because the thread that holds a std::mutex must not call try_lock() on it.
 bool isFree(Mutex& mutex) {
   return std::async(std::launch::async,
                     [&mutex] {

@@ -5,14 +5,14 @@
 namespace stowage::base {
 namespace {
 
-TEST(NearName, IsTheOneWithTheFewestTypos) {
+TEST(NearName, ReturnsTheNameWithTheFewestTypos) {
   const std::vector<std::string> known = {"status", "restart", "resume"};
   EXPECT_EQ(nearestName("statsu", known), "status");
   EXPECT_EQ(nearestName("resum", known), "resume");
   EXPECT_EQ(nearestName("status", known), "status");
 }
 
-TEST(NearName, IsEmptyWhenNothingIsNear) {
+TEST(NearName, IsEmptyWhenNoNameIsSimilar) {
   EXPECT_EQ(nearestName("get", {"status", "restart"}), "");
   EXPECT_EQ(nearestName("x", {"abc"}), "");
   EXPECT_EQ(nearestName("", {"ab"}), "");

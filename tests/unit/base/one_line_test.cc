@@ -1,4 +1,4 @@
-// What others wrote, on a terminal and in a log.
+// Tests that untrusted text is made safe to print on a terminal and in a log.
 #include "base/one_line.h"
 
 #include <gtest/gtest.h>
@@ -13,10 +13,10 @@
 namespace stowage::base {
 namespace {
 
-TEST(OneLine, WhatATerminalObeysBecomesBlank) {
+TEST(OneLine, ReplacesControlCharactersWithSpaces) {
   EXPECT_EQ(oneLine("a\x1b[2J\r\nb\x7f"), "a [2J  b ");
   EXPECT_EQ(oneLine("\u0080\u009b2J\u009f"), "  2J ");
-  // Direction, lines, and what has no width.
+  // These are bidirectional controls, line separators and zero-width characters.
   for (const char* mark : {"\u202a", "\u202b", "\u202c", "\u202d", "\u202e", "\u2066", "\u2067",
                            "\u2068", "\u2069", "\u200e", "\u200f", "\u061c", "\u200b", "\u2060",
                            "\ufeff", "\u2028", "\u2029", "\u180e", "\u206a", "\ufff9"})
@@ -36,7 +36,7 @@ TEST(OneLine, InvalidBytesAreShownAndLongTextIsCut) {
   EXPECT_EQ(oneLine("aß", 2), "a...");
 }
 
-TEST(OneLine, NothingThatATerminalObeysIsLeftOfAnyBytes) {
+TEST(OneLine, OutputHasNoControlCharactersForAnyInput) {
   EXPECT_TRUE(rc::check("neither on a line nor in a log", [](const std::string& text) {
     for (const std::string& shown : {oneLine(text), jsonString(text), renderLogText(text, {}),
                                      escapeInJson(jsonString(text))}) {
@@ -50,12 +50,12 @@ TEST(OneLine, NothingThatATerminalObeysIsLeftOfAnyBytes) {
   }));
 }
 
-TEST(OneLine, LogsEscapeTheSameCharacters) {
+TEST(OneLine, LogTextEscapesControlCharacters) {
   EXPECT_EQ(renderLogText("m", {{"error", "a\u009b2J\u202eb\u200d"}}),
             "m error=\"a\\u009b2J\\u202eb\u200d\"");
 }
 
-TEST(EscapeInJson, KeepsTheDocument) {
+TEST(EscapeInJson, EscapesControlCharactersAndKeepsTheLayout) {
   EXPECT_EQ(escapeInJson("{\n \"a\": \"\u202eb\x7f\u009bß\"\n}\n"),
             "{\n \"a\": \"\\u202eb\\u007f\\u009bß\"\n}\n");
 }

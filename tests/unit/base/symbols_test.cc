@@ -1,4 +1,4 @@
-// Interned strings: identity, order, life time, and interning from many threads at once.
+// Tests the identity, order and lifetime of interned strings, and interning from many threads.
 #include "base/symbols.h"
 
 #include <gtest/gtest.h>
@@ -42,7 +42,7 @@ TEST(Symbol, KeepsBytesAsTheyAre) {
   EXPECT_EQ(Symbol(bytes).view(), bytes);
 }
 
-TEST(Symbol, TextLeavesMemoryWithItsLastUser) {
+TEST(Symbol, TextIsFreedWithItsLastReference) {
   const std::size_t before = Symbol::liveCount();
   {
     Symbol one("a text that nothing else uses");
@@ -63,7 +63,8 @@ TEST(Symbol, TextLeavesMemoryWithItsLastUser) {
   EXPECT_EQ(Symbol::liveCount(), before);
 }
 
-// Threads intern, copy and drop few texts, so that entries die and are born again all the time.
+// The threads intern, copy and drop only a few texts, so entries are constantly freed and
+// recreated.
 TEST(Symbol, SurvivesInterningAndDroppingFromManyThreads) {
   const std::size_t before = Symbol::liveCount();
   constexpr int kThreads = 8;

@@ -7,7 +7,7 @@ namespace {
 
 using namespace std::string_literals;
 
-TEST(TextEncodingTest, AByteOrderMarkSaysWhatTheBytesAre) {
+TEST(TextEncodingTest, TheByteOrderMarkSelectsTheEncoding) {
   const std::string text = "a: \u00e9\u20ac\U0001f600\n";
   EXPECT_EQ(decodeText(text), text);
   EXPECT_EQ(decodeText("\xef\xbb\xbf" + text), text);

@@ -1,4 +1,4 @@
-// JSON escaping, UTF-8 cutting and the two time formats of the API.
+// Tests JSON escaping, UTF-8 truncation and the two time formats of the Kubernetes API.
 #include "base/text.h"
 
 #include <gtest/gtest.h>
@@ -14,7 +14,7 @@ using std::chrono::milliseconds;
 using std::chrono::nanoseconds;
 using std::chrono::seconds;
 
-TEST(JsonString, EscapesWhatJsonAndLogsCannotCarry) {
+TEST(JsonString, EscapesQuotesControlCharactersAndInvalidUtf8) {
   struct Row {
     std::string text;
     std::string json;
@@ -58,12 +58,12 @@ TEST(Utf8Prefix, NeverSplitsACharacter) {
   }
 }
 
-TEST(Utf8Prefix, CutsBytesThatAreNoUtf8Too) {
+TEST(Utf8Prefix, TruncatesInvalidUtf8WithinTheLimit) {
   EXPECT_LE(utf8Prefix(std::string(10, '\x80'), 4).size(), 4U);
   EXPECT_EQ(utf8Prefix("\xff\xff\xff", 2).size(), 2U);
 }
 
-TEST(FormatTime, WholeSecondsAndExactlySixDigits) {
+TEST(FormatTime, PrintsWholeSecondsOrExactlySixFractionalDigits) {
   const WallTime time(seconds(1795230245) + microseconds(7));
   EXPECT_EQ(formatTime(time), "2026-11-21T03:04:05Z");
   EXPECT_EQ(formatMicroTime(time), "2026-11-21T03:04:05.000007Z");
@@ -73,7 +73,7 @@ TEST(FormatTime, WholeSecondsAndExactlySixDigits) {
   EXPECT_EQ(formatMicroTime(WallTime(milliseconds(-1))), "1969-12-31T23:59:59.999000Z");
 }
 
-TEST(ParseTime, ReadsWhatTheApiAccepts) {
+TEST(ParseTime, AcceptsRfc3339Times) {
   struct Row {
     const char* text;
     WallTime::duration since_epoch;
@@ -96,7 +96,7 @@ TEST(ParseTime, ReadsWhatTheApiAccepts) {
   }
 }
 
-TEST(ParseTime, RefusesTheRest) {
+TEST(ParseTime, RefusesMalformedTimes) {
   for (const char* text : {"",
                            "Z",
                            "2026-11-21",
@@ -127,9 +127,9 @@ TEST(ParseTime, RefusesTheRest) {
   }
 }
 
-// A deletion with a grace period of centuries is a legal thing to ask for; the pod must stay
-// readable.
-TEST(ParseTime, TimesBeyondTheClockStopAtItsEnds) {
+// The API server accepts a deletion with a grace period of centuries, and such a pod must still be
+// decoded.
+TEST(ParseTime, ClampsTimesOutsideTheRangeOfTheClock) {
   const auto first = parseTime("1678-01-01T00:00:00Z");
   const auto last = parseTime("2261-12-31T23:59:59Z");
   ASSERT_TRUE(first.has_value());

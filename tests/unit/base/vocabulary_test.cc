@@ -1,4 +1,5 @@
-// The small words of lib/base: status, random numbers, log lines, buckets.
+// Tests the small utilities of lib/base: Status, random numbers, log lines, metric buckets and the
+// version line.
 #include <gtest/gtest.h>
 
 #include <set>
@@ -12,7 +13,7 @@
 namespace stowage::base {
 namespace {
 
-TEST(Status, SaysItsCodeAndMessage) {
+TEST(Status, ToStringHasTheCodeAndTheMessage) {
   EXPECT_TRUE(Status().ok());
   EXPECT_EQ(Status().toString(), "OK");
   const Status status(Code::kNotFound, "pod default/a");
@@ -39,7 +40,7 @@ TEST(Rng, TheSameSeedGivesTheSameNumbers) {
   EXPECT_EQ(Rng(0).next(), 0xe220a8397b1dcdafULL);
 }
 
-TEST(Rng, StaysBelowItsBoundAndSpreads) {
+TEST(Rng, ValuesStayBelowTheBoundAndAreEvenlyDistributed) {
   Rng rng(1);
   EXPECT_EQ(rng.below(0), 0U);
   EXPECT_EQ(rng.below(1), 0U);
@@ -75,7 +76,7 @@ TEST(LogLines, NumbersAndBooleansStayUnquotedInJson) {
   EXPECT_NE(json.find(R"("name":"n")"), std::string::npos) << json;
 }
 
-TEST(MetricSink, ExponentialBucketsAndTheSinkThatCountsNothing) {
+TEST(MetricSink, BucketsGrowExponentiallyAndTheNullSinkAcceptsUpdates) {
   EXPECT_EQ(exponentialBuckets(1, 2, 4), (std::vector<double>{1, 2, 4, 8}));
   Counter& counter = nullMetricSink().counter("a", "help", {{"k", "v"}});
   counter.increment();

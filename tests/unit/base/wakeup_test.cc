@@ -1,4 +1,4 @@
-// Wakeup: what ends a sleep, and that the sleep after it lasts again.
+// Tests which events end a sleep on Wakeup, and that they do not cut later sleeps short.
 #include "base/wakeup.h"
 
 #include <gtest/gtest.h>
@@ -12,7 +12,8 @@ namespace {
 
 using std::chrono::hours;
 
-// Never blocks. The test says what happens during each sleep, so one thread plays all threads.
+// A clock that never blocks. It runs a callback during the next sleep, so that one thread can
+// simulate several.
 class ScriptedClock final : public Clock {
  public:
   [[nodiscard]] SteadyTime now() const override { return {}; }
@@ -60,8 +61,8 @@ TEST(Wakeup, AStopBeforeTheSleepEndsIt) {
   EXPECT_TRUE(clock.last_sleep_was_cut_short);
 }
 
-// Otherwise the others spin until the stopped thread gets a CPU.
-TEST(Wakeup, OthersSleepOnWhileAStoppedSleeperHasNotReturned) {
+// Otherwise the other threads would busy-loop until the stopped thread gets CPU time.
+TEST(Wakeup, OtherThreadsCanSleepBeforeAStoppedSleeperReturns) {
   ScriptedClock clock;
   Wakeup wakeup(clock);
   std::stop_source stop;

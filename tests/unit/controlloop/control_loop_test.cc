@@ -17,7 +17,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::UnorderedElementsAre;
 
-// The requests that were reconciled, in order, with a way to wait for them.
+// Records the reconciled keys in order, and lets the test wait for them.
 class Reconciled {
  public:
   void add(const std::string& key) {
@@ -55,14 +55,14 @@ class ControlLoopTest : public ::testing::Test {
         },
         std::move(requests), clock_, 1, base::nullMetricSink());
   }
-  // All threads of a loop with one worker are asleep.
+  // Waits until both threads of a loop with one worker are asleep.
   void allQuiet() { ASSERT_TRUE(clock_.waitForSleepers(2)); }
 
   base::ManualClock clock_;
   Reconciled reconciled_;
 };
 
-TEST_F(ControlLoopTest, ReconcilesWhatIsAdded) {
+TEST_F(ControlLoopTest, ReconcilesKeysAddedBeforeAndAfterStart) {
   auto loop = make([](const auto&, const auto&) { return ReconcileResult{}; });
   loop->add("a");
   loop->start();
@@ -70,7 +70,7 @@ TEST_F(ControlLoopTest, ReconcilesWhatIsAdded) {
   EXPECT_THAT(reconciled_.waitFor(2), ElementsAre("a", "b"));
 }
 
-TEST_F(ControlLoopTest, FailuresAreRetriedWithBackoffAndExceptionsAreFailures) {
+TEST_F(ControlLoopTest, ErrorsAndExceptionsAreRetriedWithBackoff) {
   auto loop = make([n = 0](const auto&, const auto&) mutable -> ReconcileResult {
     if (++n == 1) throw std::runtime_error("broken");
     if (n == 2) return {Kind::kError, {}, "refused"};
@@ -123,7 +123,8 @@ TEST_F(ControlLoopTest, ResyncsEveryObject) {
                    [] { return std::vector<std::string>{"a", "b"}; });
   loop->start();
   allQuiet();
-  // The pause is ten minutes and up to a tenth; the thread that counts it wakes every five seconds.
+  // The resync period is ten minutes plus up to 10 % of jitter. The timer thread wakes every five
+  // seconds.
   for (int i = 0; i < 119; ++i) {
     clock_.advance(5s);
     allQuiet();

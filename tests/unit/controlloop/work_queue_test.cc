@@ -23,13 +23,14 @@ constexpr const char* kLabels = "name=q,controller=q";
 
 class WorkQueueTest : public ::testing::Test {
  protected:
-  // What can be taken without waiting.
+  // Takes all keys that are ready, without waiting.
   std::vector<std::string> takeAll() {
     std::vector<std::string> keys;
     while (queue_.depth() > 0) keys.push_back(*queue_.take({}));
     return keys;
   }
-  // Time passes; keys whose wait is over are found by the next taker.
+  // Advances the clock, and takes all keys that are then ready, including those whose delay has
+  // expired.
   std::vector<std::string> takeAfter(base::Duration time) {
     clock_.advance(time);
     std::vector<std::string> keys;
@@ -57,7 +58,7 @@ TEST_F(WorkQueueTest, AKeyAddedTwiceIsTakenOnce) {
   EXPECT_EQ(metrics_.value("workqueue_depth", kLabels), 0);
 }
 
-TEST_F(WorkQueueTest, AKeyAddedWhileItIsWorkedOnComesOnceMoreAfterwards) {
+TEST_F(WorkQueueTest, AKeyAddedDuringProcessingIsQueuedOnceAfterDone) {
   queue_.add("a");
   EXPECT_EQ(queue_.take({}), "a");
   queue_.add("a");
@@ -70,13 +71,13 @@ TEST_F(WorkQueueTest, AKeyAddedWhileItIsWorkedOnComesOnceMoreAfterwards) {
   EXPECT_EQ(queue_.working(), 0U);
 }
 
-TEST_F(WorkQueueTest, LowPriorityComesLastUnlessSomethingHappens) {
+TEST_F(WorkQueueTest, LowPriorityKeysComeLastUnlessAddedAgainWithNormalPriority) {
   for (const char* key : {"a", "b", "c"}) queue_.add(key, Priority::kLow);
   queue_.add("n");
   queue_.add("b");
   queue_.add("n", Priority::kLow);
   EXPECT_THAT(takeAll(), ElementsAre("n", "b", "a", "c"));
-  // Also while it is worked on.
+  // The priority is also raised if the key is added while it is being processed.
   queue_.add("a", Priority::kLow);
   queue_.add("a");
   queue_.add("z");
@@ -84,7 +85,7 @@ TEST_F(WorkQueueTest, LowPriorityComesLastUnlessSomethingHappens) {
   EXPECT_THAT(takeAll(), ElementsAre("z", "a"));
 }
 
-TEST_F(WorkQueueTest, OfTwoWaitsTheShorterCounts) {
+TEST_F(WorkQueueTest, TheShortestDelayWinsWhenAKeyIsDelayedRepeatedly) {
   queue_.addAfter("a", 10s);
   queue_.addAfter("a", 3s);
   queue_.addAfter("a", 20s);
@@ -96,7 +97,7 @@ TEST_F(WorkQueueTest, OfTwoWaitsTheShorterCounts) {
   EXPECT_THAT(takeAll(), ElementsAre("b"));
 }
 
-TEST_F(WorkQueueTest, PausesDoubleUpToTheLongestAndSuccessForgetsThem) {
+TEST_F(WorkQueueTest, BackoffDoublesUpToTheMaximumAndForgetResetsIt) {
   const base::Duration pauses[] = {50ms, 100ms, 200ms, 400ms};
   for (const base::Duration pause : pauses) {
     queue_.addAfterFailure("a");
@@ -117,7 +118,7 @@ TEST_F(WorkQueueTest, PausesDoubleUpToTheLongestAndSuccessForgetsThem) {
   EXPECT_EQ(metrics_.value("workqueue_retries_total", kLabels), 205);
 }
 
-TEST_F(WorkQueueTest, JitterMakesPausesLongerByItsShareAtMost) {
+TEST_F(WorkQueueTest, JitterLengthensTheBackoffByAtMostItsFraction) {
   WorkQueue queue("j", {.first = 100ms, .longest = 60s, .jitter = 0.5}, clock_, 7,
                   base::nullMetricSink());
   for (int i = 0; i < 50; ++i) {
@@ -143,14 +144,14 @@ TEST_F(WorkQueueTest, JitterMakesPausesLongerByItsShareAtMost) {
   stop.request_stop();
 }
 
-TEST_F(WorkQueueTest, StoppingEndsWaiting) {
+TEST_F(WorkQueueTest, TakeReturnsNothingWhenStopped) {
   std::stop_source stop;
   std::jthread taker([&] { EXPECT_EQ(queue_.take(stop.get_token()), std::nullopt); });
   ASSERT_TRUE(clock_.waitForSleepers(1));
   stop.request_stop();
 }
 
-TEST_F(WorkQueueTest, LongWorkShowsInItsMetrics) {
+TEST_F(WorkQueueTest, MetricsReportLongRunningWork) {
   queue_.add("a");
   queue_.add("b");
   EXPECT_THAT(takeAll(), ElementsAre("a", "b"));
@@ -162,8 +163,9 @@ TEST_F(WorkQueueTest, LongWorkShowsInItsMetrics) {
   EXPECT_EQ(metrics_.value("workqueue_work_duration_seconds", kLabels), 1);
 }
 
-// Whatever the order: no key is with two workers, and each that is added is taken afterwards.
-RC_GTEST_PROP(WorkQueue, LosesNothingAndHandsNothingOutTwice, ()) {
+// For any order of calls, no key is held by two workers at once, and every added key is eventually
+// taken.
+RC_GTEST_PROP(WorkQueue, NoKeyIsLostOrHeldByTwoWorkers, ()) {
   base::ManualClock clock;
   WorkQueue queue("q", {}, clock, 1, base::nullMetricSink());
   std::set<std::string> owed;
@@ -205,7 +207,7 @@ TEST_F(WorkQueueTest, TenantsTakeTurns) {
   EXPECT_THAT(keys, ElementsAre("a-1", "b-1", "c-1", "a-2", "b-2", "a-3", "a-4"));
 }
 
-TEST_F(WorkQueueTest, KeysOfLowPriorityAreNotPutOffForEver) {
+TEST_F(WorkQueueTest, LowPriorityKeysAreNotStarved) {
   queue_.add("low", Priority::kLow);
   for (int i = 0; i < 9; ++i) queue_.add(std::to_string(i));
   EXPECT_THAT(takeAll(), ElementsAre("0", "1", "2", "3", "low", "4", "5", "6", "7", "8"));
@@ -233,22 +235,23 @@ TEST_F(WorkQueueTest, OneTenantNeverHasAllWorkers) {
   EXPECT_EQ(queue.depth(), 1U);
 }
 
-// Whatever is added, taken and done: from when a tenant has a key that could be taken until one of
-// its keys is taken, each other tenant gets at most one.
+// For any sequence of calls, while a tenant has a key waiting, each other tenant gets at most one
+// key before it is that tenant's turn.
 RC_GTEST_PROP(WorkQueue, NoTenantGetsTwoKeysWhileAnotherWaits, ()) {
   base::ManualClock clock;
   WorkQueue queue("q", {}, clock, 1, base::nullMetricSink(), {beforeDash, 1000});
-  std::map<std::string, std::set<std::string>> waiting;     // keys by tenant
-  std::map<std::string, std::map<std::string, int>> since;  // by who waits: what others got
+  std::map<std::string, std::set<std::string>> waiting;  // The keys of each tenant.
+  // For each waiting tenant, this counts the keys that each other tenant got in the meantime.
+  std::map<std::string, std::map<std::string, int>> since;
   std::set<std::string> held;
   const auto waits = [&](const std::string& key) {
     waiting[std::string(beforeDash(key))].insert(key);
   };
-  std::set<std::string> again;  // added while they are held
+  std::set<std::string> again;  // Keys that were added while a worker held them.
   for (int step = 0; step < 300; ++step) {
     const int what = *rc::gen::inRange(0, 5);
     if (what < 2) {
-      // Most keys are of one tenant.
+      // Most keys belong to one tenant.
       const int tenant = *rc::gen::element(0, 0, 0, 0, 1, 2, 3);
       const std::string key =
           std::to_string(tenant) + "-" + std::to_string(*rc::gen::inRange(0, 40));

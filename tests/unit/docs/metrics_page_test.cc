@@ -1,5 +1,6 @@
-// docs/reference/metrics.md: its tables are written from what both programs register when they are
-// wired. STOWAGE_WRITE_DOCS=1 (make docs) rewrites them; otherwise a difference fails.
+// The tables of docs/reference/metrics.md are generated from the metrics that the scheduler and the
+// operator register. The test fails if the page is out of date. With STOWAGE_WRITE_DOCS=1 (make
+// docs), it rewrites the tables instead.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <gmock/gmock.h>
@@ -30,7 +31,7 @@ std::string readAll(const std::string& path) {
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
-// Names a cluster that nobody asks for anything.
+// Writes a kubeconfig for a dummy cluster, which the test never contacts.
 std::string writeKubeconfig() {
   std::string path = ::testing::TempDir() + "metrics_page_kubeconfig";
   std::ofstream(path) << "apiVersion: v1\nkind: Config\ncurrent-context: c\n"
@@ -117,7 +118,7 @@ bool startsWithAny(const std::string& name, const std::vector<std::string>& pref
                      [&](const std::string& prefix) { return name.starts_with(prefix); });
 }
 
-// Section -> table. Every family is in exactly one.
+// Returns the table for each section of the page. Every metric family is in exactly one table.
 std::map<std::string, std::string> sections(const Families& scheduler, const Families& operators) {
   std::map<std::string, std::vector<const Described*>> rows;
   Families all = scheduler;
@@ -140,7 +141,7 @@ std::map<std::string, std::string> sections(const Families& scheduler, const Fam
   return tables;
 }
 
-// The page with what stands between "<!-- families: NAME -->" and "<!-- end -->" replaced.
+// Returns the page with each table inserted between "<!-- families: NAME -->" and "<!-- end -->".
 std::string filledIn(const std::string& page, std::map<std::string, std::string> tables) {
   static const std::string kOpen = "<!-- families: ";
   static const std::string kClose = "<!-- end -->";
@@ -175,8 +176,9 @@ TEST(MetricsPage, IsWhatTheProgramsRegister) {
       << "docs/reference/metrics.md is not current: make docs rewrites its tables";
 }
 
-// What both have is one family in a cluster where both are scraped.
-TEST(MetricsPage, ANameMeansTheSameInBothPrograms) {
+// Prometheus merges metrics of the same name when it scrapes both programs, so their definitions
+// must agree.
+TEST(MetricsPage, SharedMetricsHaveTheSameDefinitionInBothPrograms) {
   const Families operators = operatorFamilies();
   for (const auto& [name, one] : schedulerFamilies()) {
     const auto other = operators.find(name);
@@ -188,8 +190,8 @@ TEST(MetricsPage, ANameMeansTheSameInBothPrograms) {
   }
 }
 
-// A label with names of objects has as many values as a tenant likes.
-TEST(MetricsPage, LabelsAreFromAKnownList) {
+// A label that holds object names has unbounded cardinality, because tenants create the objects.
+TEST(MetricsPage, OnlyGroupMetricsHaveObjectNamesAsLabels) {
   const std::set<std::string> objects = {"group", "namespace"};
   for (const auto& [name, one] : schedulerFamilies()) {
     for (const std::string& label : one.family.labels) {
@@ -200,7 +202,8 @@ TEST(MetricsPage, LabelsAreFromAKnownList) {
     for (const std::string& label : one.family.labels) {
       EXPECT_NE(label, "pod") << name;
       if (objects.contains(label)) {
-        // Read off what is there when they are shown: a group that is gone leaves none behind.
+        // These metrics are computed from the existing groups at each scrape, so a deleted group
+        // leaves no series behind.
         EXPECT_TRUE(startsWithAny(name, {"stowage_group_", "stowage_shard_", "stowage_claims_",
                                          "stowage_time_at_floor_", "stowage_time_below_floor_"}))
             << name;

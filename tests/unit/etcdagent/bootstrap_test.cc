@@ -1,4 +1,5 @@
-// The steps of a member before its etcd has run, in each state of the member and of its peers.
+// Tests which step the agent takes before it starts etcd, for each state of the member and its
+// peers.
 #include "etcdagent/bootstrap.h"
 
 #include <fmt/format.h>
@@ -26,7 +27,7 @@ std::string said(const Step& step) {
   return kNames[step.index()];
 }
 
-// The other initial members, db-0-1 and db-0-2, have these states.
+// Returns a view in which the other initial members, db-0-1 and db-0-2, report these states.
 PeerStates heard(std::optional<State> one, std::optional<State> two) {
   PeerStates around;
   around.expected = {{"db-0-1", one}, {"db-0-2", two}};
@@ -36,7 +37,8 @@ std::string next(State own, const PeerStates& around, const Self& self = kSelf) 
   return said(nextStep({own, 0}, around, self, kLag));
 }
 
-// A cluster of db-0-0 (1), db-0-1 (2) and db-0-2 (3), led by 2; the first has never been up.
+// Returns a cluster of db-0-0 (ID 1), db-0-1 (ID 2) and db-0-2 (ID 3). db-0-1 is the leader, and
+// db-0-0 has never started.
 ClusterStatus formed() {
   ClusterStatus cluster;
   for (std::uint64_t id = 1; id <= 3; ++id) {
@@ -56,12 +58,12 @@ TEST(EtcdBootstrap, InitialMembersBootstrapWhenAllAreEmpty) {
   EXPECT_EQ(next(State::kEmpty, heard(State::kReady, State::kEmpty)), "mark ready");
   EXPECT_EQ(next(State::kReady, heard(State::kReady, State::kReady)), "bootstrap");
   EXPECT_EQ(next(State::kReady, heard(State::kReady, State::kMember)), "bootstrap");
-  // No member starts before all of them may.
+  // No member bootstraps until all initial members are ready.
   EXPECT_EQ(next(State::kReady, heard(State::kReady, State::kEmpty)), "wait");
   EXPECT_EQ(next(State::kReady, heard(State::kReady, std::nullopt)), "wait");
 }
 
-// A shard may have more replicas than initial members from the start.
+// A new shard can have more replicas than initial members.
 TEST(EtcdBootstrap, InitialMembersDoNotWaitForMembersThatJoinLater) {
   PeerStates around = heard(State::kReady, State::kReady);
   around.expected["db-0-3"] = State::kEmpty;
@@ -73,7 +75,7 @@ TEST(EtcdBootstrap, InitialMembersDoNotWaitForMembersThatJoinLater) {
   EXPECT_EQ(next(State::kReady, around), "wait") << "it may have data";
 }
 
-TEST(EtcdBootstrap, AMissingAnswerIsNotTakenForEmpty) {
+TEST(EtcdBootstrap, AnUnreachablePeerIsNotAssumedToBeEmpty) {
   EXPECT_EQ(next(State::kEmpty, heard(State::kEmpty, std::nullopt)), "wait");
   EXPECT_EQ(next(State::kEmpty, heard(std::nullopt, std::nullopt)), "wait");
   PeerStates around = heard(State::kEmpty, State::kEmpty);
@@ -83,7 +85,7 @@ TEST(EtcdBootstrap, AMissingAnswerIsNotTakenForEmpty) {
   EXPECT_THAT(std::get<step::Wait>(step).reason, HasSubstr("10.0.0.9"));
 }
 
-// Member 0 loses its volume while 1 and 2 have theirs.
+// db-0-0 loses its volume, while the other two members keep theirs.
 TEST(EtcdBootstrap, AMemberThatLostItsVolumeDoesNotBootstrapAgain) {
   EXPECT_EQ(next(State::kEmpty, heard(State::kMember, State::kMember)), "wait")
       << "their etcd does not answer";
@@ -91,7 +93,7 @@ TEST(EtcdBootstrap, AMemberThatLostItsVolumeDoesNotBootstrapAgain) {
   EXPECT_EQ(next(State::kEmpty, heard(State::kMember, State::kEmpty)), "wait");
   PeerStates around = heard(State::kMember, State::kMember);
   around.cluster = formed();
-  around.cluster->list.members[0].name = "db-0-0";  // it has been up
+  around.cluster->list.members[0].name = "db-0-0";  // The member has run before.
   EXPECT_EQ(next(State::kEmpty, around), "remove");
   EXPECT_EQ(next(State::kReady, around), "remove") << "a copied state is not enough";
   around.cluster->list.members.erase(around.cluster->list.members.begin());
@@ -108,14 +110,14 @@ TEST(EtcdBootstrap, AnyMemberWithDataStopsTheBootstrap) {
   EXPECT_EQ(next(State::kEmpty, around), "wait");
 }
 
-TEST(EtcdBootstrap, ASlowInitialMemberUsesItsEntry) {
+TEST(EtcdBootstrap, ALateInitialMemberBootstrapsOnlyIfItWasMarkedReady) {
   PeerStates around = heard(State::kMember, State::kMember);
   around.cluster = formed();
   EXPECT_EQ(next(State::kReady, around), "bootstrap");
   EXPECT_EQ(next(State::kEmpty, around), "remove") << "whether the entry was used is not known";
 }
 
-TEST(EtcdBootstrap, OtherMembersJoin) {
+TEST(EtcdBootstrap, ANonInitialMemberJoinsOnceTheClusterExists) {
   const Self late{"db-0-3", "h3", false};
   EXPECT_EQ(next(State::kEmpty, heard(State::kEmpty, State::kEmpty), late), "wait");
   PeerStates around = heard(State::kMember, State::kMember);
@@ -139,7 +141,7 @@ TEST(EtcdBootstrap, NoVoterIsReplacedWithoutAQuorumOfTheOthers) {
   EXPECT_EQ(next(State::kEmpty, around), "wait");
 }
 
-TEST(EtcdBootstrap, AMemberWithDataStarts) {
+TEST(EtcdBootstrap, AMemberWithDataStartsUnlessItWasRemoved) {
   EXPECT_EQ(next(State::kMember, heard(std::nullopt, std::nullopt)), "start");
   EXPECT_EQ(next(State::kMember, heard(State::kEmpty, State::kEmpty)), "start");
   PeerStates around = heard(State::kMember, State::kMember);
@@ -149,15 +151,15 @@ TEST(EtcdBootstrap, AMemberWithDataStarts) {
   EXPECT_EQ(next(State::kMember, around), "set aside");
 }
 
-// Its data must not be set aside as that of a removed member.
-TEST(EtcdBootstrap, AMemberWithAnotherNameInATakenOverClusterStarts) {
+// The agent must not mistake it for a removed member and set its data aside.
+TEST(EtcdBootstrap, AMemberStartsIfAnAdoptedClusterListsItUnderAnotherName) {
   PeerStates around = heard(State::kMember, State::kMember);
   around.cluster = formed();
   around.cluster->list.members.front().name = "infra0";
   EXPECT_EQ(next(State::kMember, around), "start");
 }
 
-TEST(EtcdBootstrap, NoMemberBootstrapsBesideRestoredData) {
+TEST(EtcdBootstrap, NoMemberBootstrapsIfAnyMemberHasRestoredData) {
   for (const State restored : {State::kCopy, State::kSnapshot}) {
     EXPECT_EQ(next(State::kEmpty, heard(State::kEmpty, restored)), "wait");
     EXPECT_EQ(next(State::kReady, heard(State::kReady, restored)), "mark empty");
@@ -176,7 +178,7 @@ TEST(EtcdBootstrap, ARunningClusterIsNeverReplaced) {
   EXPECT_EQ(said(nextStep({State::kMember, 0, true}, around, kSelf, kLag)), "withdraw");
 }
 
-TEST(EtcdBootstrap, AMemberOnAnOlderClaimWaitsForPossibleCopies) {
+TEST(EtcdBootstrap, AMemberThatExpectsCopiesOfItsVolumeWaitsForAPeersAnswer) {
   const Self self{"db-0-0", "h0", true, 7, true};
   const DataDirStatus own{State::kMember, 0, false,
                           Position{7, 2, 9, {"db-0-0", "db-0-1", "db-0-2"}}};
@@ -186,9 +188,9 @@ TEST(EtcdBootstrap, AMemberOnAnOlderClaimWaitsForPossibleCopies) {
   EXPECT_EQ(said(nextStep(own, around, self, kLag)), "start");
 }
 
-// Three initial members take steps in any order, crash at any time (memory is lost, the disk is
-// kept) and lose volumes at any time. Invariant: no etcd bootstraps with an entry that a lost
-// volume has used.
+// Simulates three initial members that take steps in any order. At any time, a member can crash and
+// keep its disk, or lose its volume. The invariant is that no etcd bootstraps with a member ID that
+// was already used with a lost volume.
 class Simulation {
  public:
   void step(int i) {
@@ -231,7 +233,7 @@ class Simulation {
   };
   struct Entry {
     int node = 0;
-    bool used = false;  // some etcd has run in it
+    bool used = false;  // An etcd has already run with this member ID.
     bool learner = false;
   };
   static std::string nameOf(int i) { return "db-0-" + std::to_string(i); }
@@ -239,8 +241,8 @@ class Simulation {
   void bootstrap(int i) {
     const bool first = std::none_of(nodes_.begin(), nodes_.end(),
                                     [](const Node& node) { return node.state == State::kMember; });
-    // The first one makes the cluster, with an entry for each initial member; an earlier cluster
-    // has lost all volumes.
+    // The first member to bootstrap creates the cluster, with an entry for each initial member. If
+    // there was an earlier cluster, it has lost all its volumes.
     if (first) {
       members_.clear();
       for (int j = 0; j < 3; ++j) members_[static_cast<std::uint64_t>(j) + 1] = {j, false, false};
@@ -282,7 +284,7 @@ class Simulation {
   std::uint64_t next_id_ = 100;
 };
 
-RC_GTEST_PROP(EtcdBootstrap, NoEntryIsUsedByTwoVolumes, ()) {
+RC_GTEST_PROP(EtcdBootstrap, NoMemberIdIsReusedAfterAVolumeIsLost, ()) {
   Simulation world;
   const int events = *rc::gen::inRange(0, 60);
   for (int e = 0; e < events; ++e) {
@@ -294,7 +296,7 @@ RC_GTEST_PROP(EtcdBootstrap, NoEntryIsUsedByTwoVolumes, ()) {
   }
 }
 
-TEST(EtcdBootstrap, WithoutLossesAllStart) {
+TEST(EtcdBootstrap, AllMembersStartIfNoVolumeIsLost) {
   Simulation world;
   for (int round = 0; round < 4; ++round) {
     for (int node = 0; node < 3; ++node) world.step(node);

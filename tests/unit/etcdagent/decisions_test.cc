@@ -14,7 +14,7 @@ using ::testing::HasSubstr;
 
 constexpr std::uint64_t kLag = 100;
 
-// Voters 1 to `count`, led by 1, all there.
+// Returns a healthy cluster with the voters 1 to `count`. Member 1 is the leader.
 ClusterStatus clusterOf(int count) {
   ClusterStatus cluster;
   for (int i = 1; i <= count; ++i) {
@@ -32,7 +32,7 @@ Verdict removed(const ClusterStatus& cluster, std::uint64_t id) {
   return mayBeRemoved(cluster, *cluster.list.byId(id), kLag).verdict;
 }
 
-TEST(EtcdDecisions, RolesComeWithTheTerm) {
+TEST(EtcdDecisions, RoleAndTermAreDerivedFromTheMemberStatus) {
   EXPECT_EQ(roleOf({1, 1, 5, 0, 0, false, {}}).role, "leader");
   EXPECT_EQ(roleOf({2, 1, 5, 0, 0, false, {}}).role, "follower");
   EXPECT_EQ(roleOf({2, 1, 5, 0, 0, true, {}}).role, "learner");
@@ -53,14 +53,14 @@ TEST(EtcdDecisions, AMemberMayBeDownWhileTheOthersHoldTheQuorum) {
   EXPECT_THAT(mayBeDown(cluster, *cluster.list.byId(2), kLag).message, HasSubstr("1 of 3"));
 }
 
-TEST(EtcdDecisions, AMemberThatHasNotCaughtUpDoesNotCount) {
+TEST(EtcdDecisions, ALaggingMemberDoesNotCountTowardsTheQuorum) {
   ClusterStatus behind = clusterOf(3);
   behind.statuses[3].applied = 1000 - kLag - 1;
   EXPECT_EQ(down(behind, 2), Verdict::kRefused);
   behind.statuses[3].applied = 1000 - kLag;
   EXPECT_EQ(down(behind, 2), Verdict::kDone);
   ClusterStatus elsewhere = clusterOf(3);
-  elsewhere.statuses[3].leader = 2;  // of an earlier term
+  elsewhere.statuses[3].leader = 2;  // Member 3 still follows the leader of an earlier term.
   elsewhere.statuses[3].term = 4;
   EXPECT_EQ(down(elsewhere, 2), Verdict::kRefused);
   ClusterStatus alone = clusterOf(3);
@@ -68,7 +68,7 @@ TEST(EtcdDecisions, AMemberThatHasNotCaughtUpDoesNotCount) {
   EXPECT_EQ(down(alone, 2), Verdict::kRefused);
 }
 
-TEST(EtcdDecisions, LearnersDoNotCount) {
+TEST(EtcdDecisions, LearnersDoNotCountTowardsTheQuorum) {
   ClusterStatus cluster = clusterOf(3);
   cluster.list.members[2].learner = true;
   EXPECT_EQ(down(cluster, 2), Verdict::kRefused) << "two voters";
@@ -86,7 +86,7 @@ TEST(EtcdDecisions, AMemberIsRemovedWhenTheRemainingVotersHaveAQuorum) {
   EXPECT_EQ(removed(cluster, 2), Verdict::kRefused);
 }
 
-TEST(EtcdDecisions, TheTransfereeHasAppliedMost) {
+TEST(EtcdDecisions, LeadershipGoesToTheMostUpToDateVoter) {
   ClusterStatus cluster = clusterOf(3);
   cluster.statuses[2].applied = 950;
   ASSERT_NE(transfereeOf(cluster, 1, kLag), nullptr);
@@ -100,7 +100,7 @@ TEST(EtcdDecisions, TheTransfereeHasAppliedMost) {
   EXPECT_EQ(transfereeOf(learner, 1, kLag), nullptr);
 }
 
-TEST(EtcdDecisions, CaughtUpIsWithoutLagAlarmOrLearner) {
+TEST(EtcdDecisions, AMemberHasNotCaughtUpIfItLagsIsCorruptOrIsALearner) {
   const MemberStatus leader{1, 1, 5, 1000, 1000, false, {}};
   MemberStatus own{2, 1, 5, 950, 950, false, {}};
   EXPECT_EQ(hasCaughtUp(own, leader, kLag).verdict, Verdict::kDone);
@@ -134,13 +134,13 @@ TEST(EtcdDecisions, AMemberIsFoundByItsPodsName) {
   EXPECT_EQ(memberOfPod(list, "db-0-3", "fd00::3")->id, 3U);
   EXPECT_EQ(memberOfPod(list, "db-0"), nullptr);
   EXPECT_EQ(memberOfPod(list, ""), nullptr);
-  // A name that was published wins over an address.
+  // Once a member has published a name, it is no longer matched by its address.
   list.members[1].name = "db-0-5";
   EXPECT_EQ(memberOfPod(list, "db-0-11"), nullptr);
 }
 
-// If a member may be down, the other members that answered have a quorum.
-RC_GTEST_PROP(EtcdDecisions, TheOtherMembersHaveAQuorum, ()) {
+// Whenever a member is allowed to go down, the other members that answered must have a quorum.
+RC_GTEST_PROP(EtcdDecisions, AMemberMayBeDownOnlyIfTheOthersHaveAQuorum, ()) {
   ClusterStatus cluster = clusterOf(*rc::gen::inRange(2, 8));
   for (auto it = cluster.statuses.begin(); it != cluster.statuses.end();) {
     it->second.applied = *rc::gen::inRange<std::uint64_t>(0, 1001);

@@ -1,4 +1,5 @@
-// Which member seeds a shard, and what the conditions advise.
+// Tests which member seeds a shard, which means that it starts a new etcd cluster from its data.
+// Also tests the advice that administrators get in the conditions.
 #include "etcdagent/seeding.h"
 
 #include <gmock/gmock.h>
@@ -26,7 +27,7 @@ const DataDirStatus kOwn = volumeAt(kMember, 9);
 const DataDirStatus kCopied = volumeAt(kCopy, 9);
 const Commands kCommands{"ns", ""};
 
-TEST(EtcdSeeding, StoredAddressesTellWhoseVolumeItIs) {
+TEST(EtcdSeeding, TheStoredPeerUrlIdentifiesThePodThatOwnsAVolume) {
   const auto own = [](const char* name, const std::string& host) {
     return belongsTo({1, name, {"http://" + host + ":2380"}, {}, false},
                      {"ns", "db-0-1", "db-0-1.db-0-peers.ns.svc"});
@@ -48,14 +49,14 @@ TEST(EtcdSeeding, TheNewestCopySeedsOnceAllMembersAnswer) {
   EXPECT_EQ(automaticSeed(volumesOf({kCopied, kBlank, DataDirStatus{kReady}})), "");
 }
 
-TEST(EtcdSeeding, OwnDataSeedsByItselfOnlyAmongItsClones) {
+TEST(EtcdSeeding, AnOriginalVolumeSeedsAutomaticallyOnlyIfTheOthersAreExactCopies) {
   EXPECT_EQ(automaticSeed(volumesOf({kCopied, kOwn, kCopied})), "db-1");
   EXPECT_EQ(automaticSeed(volumesOf({kCopied, kOwn, volumeAt(kCopy, 8)})), "");
   EXPECT_EQ(automaticSeed(volumesOf({kBlank, kOwn, kBlank})), "");
   EXPECT_EQ(automaticSeed(volumesOf({kOwn})), "");
 }
 
-TEST(EtcdSeeding, AnAdministratorChoosesBetweenClusters) {
+TEST(EtcdSeeding, AnAdministratorMustChooseTheSeedIfVolumesAreFromDifferentClusters) {
   Volumes volumes = volumesOf({kCopied, volumeAt(kCopy, 5, 2, 8), kBlank});
   EXPECT_EQ(automaticSeed(volumes), "");
   EXPECT_THAT(adviceFor(volumes, "db-2", kCommands), EndsWith(kCommands.exec("db-0", "seed")));
@@ -64,7 +65,7 @@ TEST(EtcdSeeding, AnAdministratorChoosesBetweenClusters) {
   EXPECT_THAT(maySeed(volumes, "db-0", true).message(), HasSubstr("db-1 already seeds"));
 }
 
-TEST(EtcdSeeding, APartitionIsNotALostQuorum) {
+TEST(EtcdSeeding, SeedingNeedsForceWhileOtherMembersAreUnreachable) {
   const Volumes volumes = volumesOf({kOwn, std::nullopt, std::nullopt});
   EXPECT_EQ(adviceFor(volumes, "db-0", kCommands), "");
   EXPECT_THAT(maySeed(volumes, "db-0", false).message(), HasSubstr("--force"));
@@ -72,7 +73,7 @@ TEST(EtcdSeeding, APartitionIsNotALostQuorum) {
   EXPECT_FALSE(maySeed(volumesOf({kOwn, kOwn, kBlank}), "db-0", true).ok());
 }
 
-TEST(EtcdSeeding, AllMembersNameTheNewestSurvivor) {
+TEST(EtcdSeeding, AllMembersAdviseSeedingFromTheNewestSurvivingVolume) {
   Volumes volumes = volumesOf({kOwn, volumeAt(kMember, 10), kBlank, kBlank, kBlank});
   for (const char* name : {"db-0", "db-1"})
     volumes[name]->position->voters = {"db-0", "db-1", "db-2", "db-3", "db-4"};

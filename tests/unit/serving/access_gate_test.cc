@@ -26,7 +26,7 @@ class AccessGateTest : public ::testing::Test {
                    {.remember = 10s, .entries = 4, .concurrent_reviews = 2, .token_bytes = 100}};
 };
 
-TEST_F(AccessGateTest, DecidesByTokenAndRight) {
+TEST_F(AccessGateTest, AllowsOnlyAValidTokenWithPermissionForThePath) {
   const std::pair<std::string, Access> cases[] = {
       {"Bearer good", Access::kAllowed},           {"bearer good", Access::kAllowed},
       {"BEARER   good ", Access::kAllowed},        {"Bearer poor", Access::kForbidden},
@@ -39,7 +39,7 @@ TEST_F(AccessGateTest, DecidesByTokenAndRight) {
   EXPECT_EQ(decide("Bearer good", "/secret"), Access::kForbidden);
 }
 
-TEST_F(AccessGateTest, WhatCannotBeATokenIsNotAskedAbout) {
+TEST_F(AccessGateTest, MalformedTokensAreRefusedWithoutATokenReview) {
   for (const std::string& header :
        {std::string("Bearer a b"), "Bearer " + std::string(101, 'x'), std::string("Basic x")}) {
     EXPECT_EQ(decide(header), Access::kUnauthenticated) << header;
@@ -47,7 +47,7 @@ TEST_F(AccessGateTest, WhatCannotBeATokenIsNotAskedAbout) {
   EXPECT_EQ(reviewer_.authentications, 0);
 }
 
-TEST_F(AccessGateTest, YesAndNoAreRememberedForTenSeconds) {
+TEST_F(AccessGateTest, AllowedAndDeniedDecisionsAreCachedForTenSeconds) {
   for (int i = 0; i < 3; ++i) {
     EXPECT_EQ(decide("Bearer good"), Access::kAllowed);
     EXPECT_EQ(decide("Bearer poor"), Access::kForbidden);
@@ -63,7 +63,7 @@ TEST_F(AccessGateTest, YesAndNoAreRememberedForTenSeconds) {
   EXPECT_EQ(decide("Bearer good"), Access::kForbidden);
 }
 
-TEST_F(AccessGateTest, ADeletedAccountLosesEveryRightAfterTenSeconds) {
+TEST_F(AccessGateTest, ADeletedAccountLosesAllAccessAfterTenSeconds) {
   reviewer_.allowed = {"/metrics", "/configz"};
   EXPECT_EQ(decide("Bearer good", "/configz"), Access::kAllowed);
   reviewer_.deleted = true;
@@ -73,21 +73,21 @@ TEST_F(AccessGateTest, ADeletedAccountLosesEveryRightAfterTenSeconds) {
   EXPECT_EQ(decide("Bearer good", "/metrics"), Access::kUnauthenticated);
 }
 
-TEST_F(AccessGateTest, AnotherPathIsAnotherQuestionAboutTheSamePerson) {
+TEST_F(AccessGateTest, ASecondPathIsAuthorizedSeparatelyWithTheCachedIdentity) {
   EXPECT_EQ(decide("Bearer good"), Access::kAllowed);
   EXPECT_EQ(decide("Bearer good", "/other"), Access::kForbidden);
   EXPECT_EQ(reviewer_.authentications, 1);
   EXPECT_EQ(reviewer_.authorizations, 2);
 }
 
-TEST_F(AccessGateTest, FailsClosedAndForgetsTheFailure) {
+TEST_F(AccessGateTest, FailsClosedAndDoesNotCacheTheFailure) {
   reviewer_.broken = true;
   EXPECT_EQ(decide("Bearer good"), Access::kUnavailable);
   reviewer_.broken = false;
   EXPECT_EQ(decide("Bearer good"), Access::kAllowed);
 }
 
-TEST_F(AccessGateTest, ARememberedYesOutlivesAnOutageButNotTenSeconds) {
+TEST_F(AccessGateTest, ACachedDecisionAppliesDuringAnOutageUntilItExpires) {
   EXPECT_EQ(decide("Bearer good"), Access::kAllowed);
   reviewer_.broken = true;
   EXPECT_EQ(decide("Bearer good"), Access::kAllowed);
@@ -95,7 +95,7 @@ TEST_F(AccessGateTest, ARememberedYesOutlivesAnOutageButNotTenSeconds) {
   EXPECT_EQ(decide("Bearer good"), Access::kUnavailable);
 }
 
-TEST_F(AccessGateTest, OnlyAFewQuestionsAreOpenAtOnce) {
+TEST_F(AccessGateTest, RequestsAreRefusedAboveTheLimitOfConcurrentReviews) {
   reviewer_.hold();
   std::thread first([&] { decide("Bearer a"); });
   std::thread second([&] { decide("Bearer b"); });
@@ -107,7 +107,7 @@ TEST_F(AccessGateTest, OnlyAFewQuestionsAreOpenAtOnce) {
   EXPECT_EQ(decide("Bearer good"), Access::kAllowed);
 }
 
-TEST_F(AccessGateTest, AStopEndsAQuestion) {
+TEST_F(AccessGateTest, AStopRequestCancelsARunningReview) {
   reviewer_.hold();
   std::stop_source stop;
   Access access = Access::kAllowed;

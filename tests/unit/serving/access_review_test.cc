@@ -16,7 +16,7 @@ using Json = nlohmann::json;
 constexpr const char* kAlice = R"({"kind":"TokenReview","status":{"authenticated":true,"user":{
   "username":"alice","uid":"u1","groups":["a","b"],"extra":{"k":["v"]}}}})";
 
-TEST(ApiAccessReviewer, AsksForTheOwnerOfAToken) {
+TEST(ApiAccessReviewer, AuthenticatesATokenWithATokenReview) {
   testing::ScriptedApiClient api;
   api.answer(kAlice);
   ApiAccessReviewer reviewer(api);
@@ -41,7 +41,7 @@ TEST(ApiAccessReviewer, OnlyATokenForTheAudienceIsValid) {
       {R"(,"audiences":"stowage-hooks.ns")", false},
       {R"(,"audiences":[["stowage-hooks.ns"]])", false},
       {R"(,"audiences":null)", false},
-      {"", false},  // an authenticator that knows no audiences
+      {"", false},  // The authenticator does not support audiences.
   };
   for (const auto& [audiences, somebody] : cases) {
     testing::ScriptedApiClient api;
@@ -56,7 +56,7 @@ TEST(ApiAccessReviewer, OnlyATokenForTheAudienceIsValid) {
   }
 }
 
-TEST(ApiAccessReviewer, AsksForTheRightWithEverythingKnownAboutThePerson) {
+TEST(ApiAccessReviewer, AuthorizesWithASubjectAccessReviewOfTheFullIdentity) {
   testing::ScriptedApiClient api;
   api.answer(R"({"status":{"allowed":true}})");
   ApiAccessReviewer reviewer(api);
@@ -89,7 +89,7 @@ const TokenCase kNobody[] = {
     {"nothing", "", true},
 };
 
-TEST(ApiAccessReviewer, OnlyAClearYesIsValid) {
+TEST(ApiAccessReviewer, AuthenticatesOnlyIfTheReviewIsTrueAndNamesAUser) {
   for (const TokenCase& c : kNobody) {
     testing::ScriptedApiClient api;
     api.answer(c.answer);
@@ -102,7 +102,7 @@ TEST(ApiAccessReviewer, OnlyAClearYesIsValid) {
   }
 }
 
-TEST(ApiAccessReviewer, OnlyAClearYesIsARight) {
+TEST(ApiAccessReviewer, AuthorizesOnlyIfTheReviewIsAllowedAndNotDenied) {
   for (const char* answer :
        {R"({"status":{"allowed":false}})", R"({"status":{}})", R"({"status":{"allowed":1}})",
         R"({"status":{"allowed":true,"denied":true}})"}) {
@@ -115,7 +115,7 @@ TEST(ApiAccessReviewer, OnlyAClearYesIsARight) {
   }
 }
 
-TEST(ApiAccessReviewer, AServerThatCannotBeAskedIsAnError) {
+TEST(ApiAccessReviewer, AFailedReviewRequestIsAnError) {
   testing::ScriptedApiClient api;
   api.fail(testing::unreachable()).fail(testing::apiError(403, "Forbidden", "no"));
   ApiAccessReviewer reviewer(api);
@@ -124,7 +124,7 @@ TEST(ApiAccessReviewer, AServerThatCannotBeAskedIsAnError) {
             base::Code::kForbidden);
 }
 
-TEST(ApiAccessReviewer, AnAnswerOfAnySizeIsNotRead) {
+TEST(ApiAccessReviewer, AnOversizedResponseIsAnError) {
   testing::ScriptedApiClient api;
   api.answer(R"({"status":{"authenticated":false,"x":")" + std::string(2 << 20, 'x') + "\"}}");
   ApiAccessReviewer reviewer(api);

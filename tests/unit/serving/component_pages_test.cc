@@ -43,7 +43,7 @@ class StatuszTest : public ::testing::Test {
   base::ManualClock clock_{base::WallTime(1'700'000'000s + 26h + 3min + 9s)};
 };
 
-TEST_F(StatuszTest, TextIsAsKubernetesComponentsWriteIt) {
+TEST_F(StatuszTest, TextHasTheFormatOfKubernetesComponents) {
   for (const char* accept : {"", "text/plain", "*/*", "application/json, */*"}) {
     const HttpReply reply = get(accept);
     EXPECT_EQ(reply.status, 200) << accept;
@@ -58,7 +58,7 @@ TEST_F(StatuszTest, TextIsAsKubernetesComponentsWriteIt) {
   }
 }
 
-TEST_F(StatuszTest, AnObjectForClientsThatNameIt) {
+TEST_F(StatuszTest, ReturnsJsonIfTheAcceptHeaderNamesTheStatuszKind) {
   const HttpReply reply = get(kStatusz);
   EXPECT_EQ(reply.status, 200);
   EXPECT_EQ(reply.content_type, "application/json");
@@ -73,18 +73,18 @@ TEST_F(StatuszTest, AnObjectForClientsThatNameIt) {
                                            {"paths", {"/debug", "/metrics", "/readyz"}}}));
 }
 
-TEST_F(StatuszTest, NothingIsEmulatedByWhatStandsForItself) {
+TEST_F(StatuszTest, OmitsTheEmulationVersionIfThereIsNone) {
   emulation_ = "";
   EXPECT_THAT(get("").body, Not(HasSubstr("Emulation")));
   EXPECT_FALSE(Json::parse(get(kStatusz).body).contains("emulationVersion"));
 }
 
-TEST_F(StatuszTest, AClockThatWasSetBackIsNoTimeBeforeTheStart) {
+TEST_F(StatuszTest, UptimeIsZeroIfTheClockWasSetBack) {
   started_ += 48h;
   EXPECT_THAT(get("").body, HasSubstr("Up: 0 hr 00 min 00 sec"));
 }
 
-TEST_F(StatuszTest, WhatCannotBeGivenIsRefusedWithWhatCan) {
+TEST_F(StatuszTest, AnUnsupportedAcceptHeaderGets406WithTheSupportedTypes) {
   for (const char* accept : {"application/xml", "application/json", kFlagz}) {
     const HttpReply reply = get(accept);
     EXPECT_EQ(reply.status, 406) << accept;
@@ -92,7 +92,7 @@ TEST_F(StatuszTest, WhatCannotBeGivenIsRefusedWithWhatCan) {
   }
 }
 
-TEST(Flagz, FlagsInTheOrderOfTheirNames) {
+TEST(Flagz, ListsFlagsSortedByName) {
   const auto handler =
       flagzHandler("stowage-operator", {{"v", "2"}, {"kubeconfig", ""}, {"namespace", "shop"}});
   EXPECT_EQ(handler(asking("")).body,
@@ -107,8 +107,8 @@ TEST(Flagz, FlagsInTheOrderOfTheirNames) {
   EXPECT_EQ(handler(asking(kStatusz)).status, 406);
 }
 
-// A command line may have any bytes.
-TEST(Flagz, AValueThatIsNoTextDoesNotBreakTheObject) {
+// Command-line arguments can contain arbitrary bytes.
+TEST(Flagz, JsonStaysValidIfAValueIsNotUtf8) {
   const auto handler = flagzHandler("x", {{"kubeconfig", "/a\xff\n"}});
   EXPECT_TRUE(Json::accept(handler(asking(kFlagz)).body));
 }

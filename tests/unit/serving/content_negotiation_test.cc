@@ -11,7 +11,7 @@ namespace {
 constexpr Exposition kText = Exposition::kText;
 constexpr Exposition kOpenMetrics = Exposition::kOpenMetrics;
 
-TEST(ContentNegotiation, OpenMetricsForClientsThatPreferIt) {
+TEST(ContentNegotiation, ChoosesOpenMetricsIfTheClientPrefersIt) {
   const struct {
     const char* accept;
     Exposition form;
@@ -33,7 +33,7 @@ TEST(ContentNegotiation, OpenMetricsForClientsThatPreferIt) {
       {"a/b;x=\"application/openmetrics-text,application/openmetrics-text\", text/plain;q=0.1",
        kText},
       {";;,,=;\",", kText},
-      // Prometheus 2.42, and 3 with its schemes of escaping.
+      // These are the headers of Prometheus 2.42, and of Prometheus 3 with its escaping parameter.
       {"application/openmetrics-text;version=1.0.0,application/openmetrics-text;version=0.0.1;q=0."
        "75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1",
        kOpenMetrics},
@@ -41,7 +41,7 @@ TEST(ContentNegotiation, OpenMetricsForClientsThatPreferIt) {
        "openmetrics-text;version=0.0.1;q=0.5,text/plain;version=1.0.0;escaping=allow-utf-8;q=0.4,"
        "text/plain;version=0.0.4;q=0.3,*/*;q=0.2",
        kOpenMetrics},
-      // What wants protocol buffers first gets what it takes next.
+      // A client that prefers protocol buffers gets its second choice.
       {"application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited;"
        "q=0.6,text/plain;version=0.0.4;q=0.3",
        kText},
@@ -49,7 +49,7 @@ TEST(ContentNegotiation, OpenMetricsForClientsThatPreferIt) {
   for (const auto& c : cases) EXPECT_EQ(chooseExposition(c.accept), c.form) << c.accept;
 }
 
-TEST(ContentNegotiation, GzipWhereItIsWanted) {
+TEST(ContentNegotiation, UsesGzipOnlyIfTheClientAcceptsIt) {
   for (const char* yes :
        {"gzip", "deflate, GZIP, br", "x-gzip", "*", "gzip;q=0.001", "br, *;q=0.1"})
     EXPECT_TRUE(acceptsGzip(yes)) << yes;
@@ -57,7 +57,7 @@ TEST(ContentNegotiation, GzipWhereItIsWanted) {
     EXPECT_FALSE(acceptsGzip(no)) << no;
 }
 
-TEST(ContentNegotiation, APageIsTextUnlessItsObjectIsNamed) {
+TEST(ContentNegotiation, APageIsTextUnlessTheAcceptHeaderNamesItsKind) {
   const std::string object = ";v=v1beta1;g=config.k8s.io;as=Statusz";
   const std::pair<std::string, std::optional<PageForm>> cases[] = {
       {"", PageForm::kText},
@@ -72,7 +72,7 @@ TEST(ContentNegotiation, APageIsTextUnlessItsObjectIsNamed) {
       {"text/plain, application/json;q=0.5" + object, PageForm::kText},
       {"application/json" + object + ";q=0, */*;q=0.1", PageForm::kText},
       {"application/json;v=v1;g=config.k8s.io;as=Statusz, */*", PageForm::kText},
-      // What `kubectl get --raw` asks for.
+      // `kubectl get --raw` sends this header.
       {"application/json, */*", PageForm::kText},
       {"application/json", std::nullopt},
       {"application/json;v=v1beta1;g=config.k8s.io", std::nullopt},
@@ -84,7 +84,7 @@ TEST(ContentNegotiation, APageIsTextUnlessItsObjectIsNamed) {
   for (const auto& [accept, form] : cases) EXPECT_EQ(choosePage(accept, "Statusz"), form) << accept;
 }
 
-RC_GTEST_PROP(ContentNegotiation, AnyBytesAreRead, ()) {
+RC_GTEST_PROP(ContentNegotiation, ArbitraryHeadersDoNotCrashTheParser, ()) {
   const auto text = *rc::gen::container<std::string>(rc::gen::oneOf(
       rc::gen::arbitrary<char>(), rc::gen::elementOf(std::string("/*;,=\"\\ q0.1"))));
   chooseExposition(text);

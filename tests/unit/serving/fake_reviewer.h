@@ -1,5 +1,5 @@
-// FakeReviewer: an AccessReviewer with a list of tokens. "good" is alice, who may get what
-// `allowed` lists; "poor" is bob, who may nothing; other tokens are nobody's. Thread safe.
+// An AccessReviewer with two fixed tokens. "good" belongs to alice, who has the permissions listed
+// below. "poor" belongs to bob, who has none. All other tokens are invalid. Thread safe.
 #pragma once
 
 #include <atomic>
@@ -14,11 +14,12 @@ namespace stowage::serving {
 
 class FakeReviewer final : public AccessReviewer {
  public:
-  std::set<std::string> allowed{"/metrics"};  // set before use
-  std::set<std::string> may_put;              // likewise, by alice
-  std::set<std::string> may_post;             // likewise
-  std::atomic<bool> broken = false;           // the API server cannot be asked
-  std::atomic<bool> deleted = false;          // the accounts: their tokens are nobody's now
+  // The paths that alice may GET, PUT and POST. Set them before the first review.
+  std::set<std::string> allowed{"/metrics"};
+  std::set<std::string> may_put;
+  std::set<std::string> may_post;
+  std::atomic<bool> broken = false;   // Simulates an unreachable API server.
+  std::atomic<bool> deleted = false;  // Simulates deleted accounts with invalid tokens.
   std::atomic<int> authentications = 0;
   std::atomic<int> authorizations = 0;
 
@@ -43,7 +44,7 @@ class FakeReviewer final : public AccessReviewer {
     return verb == "put" ? may_put.contains(path) : verb == "get" && allowed.contains(path);
   }
 
-  // Every authentication from now on waits until release() or its stop.
+  // Makes all later authentications block until release() is called or they are stopped.
   void hold() {
     std::lock_guard lock(mutex_);
     held_ = true;
@@ -53,7 +54,7 @@ class FakeReviewer final : public AccessReviewer {
     held_ = false;
     changed_.notify_all();
   }
-  // Waits (ten seconds) until so many authentications wait.
+  // Waits up to ten seconds until `count` authentications are blocked.
   bool waitForHeld(int count) {
     std::unique_lock lock(mutex_);
     return changed_.wait_for(lock, std::chrono::seconds(10), [&] { return waiting_ >= count; });

@@ -21,7 +21,7 @@ struct HealthCase {
   const char* body;
 };
 
-// The format of Kubernetes' own servers.
+// The expected bodies have the same format as the health endpoints of Kubernetes components.
 const HealthCase kCases[] = {
     {"a live process", "/livez", false, {}, 200, "ok"},
     {"a live process, told at length",
@@ -90,14 +90,14 @@ TEST(HealthRegistry, ACheckThatRecoversPasses) {
   EXPECT_EQ(health.answer("/readyz", false, {}).status, 200);
 }
 
-TEST(HealthRegistry, ALaterCheckOfANameReplacesTheFirst) {
+TEST(HealthRegistry, ACheckReplacesAnEarlierOneWithTheSameName) {
   HealthRegistry health;
   health.add("x", HealthGroup::kAll, bad);
   health.add("x", HealthGroup::kAll, ok);
   EXPECT_EQ(health.answer("/livez", true, {}).body, "[+]ping ok\n[+]x ok\nlivez check passed\n");
 }
 
-TEST(HealthRegistry, CountsHowChecksOfTheEndpointsComeOut) {
+TEST(HealthRegistry, MetricsCountTheResultsOfChecks) {
   HealthRegistry health;
   bool well = true;
   health.add("db", HealthGroup::kReadyz, [&]() -> base::Status {
@@ -106,7 +106,7 @@ TEST(HealthRegistry, CountsHowChecksOfTheEndpointsComeOut) {
   EXPECT_EQ(health.answer("/readyz", false, {}).status, 200);
   well = false;
   EXPECT_EQ(health.answer("/readyz", true, {}).status, 500);
-  // Neither a check by its own path nor one that is left out.
+  // The metrics count neither a check that is requested by its own path nor an excluded check.
   EXPECT_EQ(health.answer("/readyz/db", false, {}).status, 500);
   EXPECT_EQ(health.answer("/readyz", false, {"db"}).status, 200);
   const std::string text = health.slis().render();

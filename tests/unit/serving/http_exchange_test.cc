@@ -17,7 +17,7 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 using ::testing::StartsWith;
 
-// Says what it was asked.
+// A handler that echoes the request in its response body.
 HttpReply echo(const HttpCall& call) {
   HttpReply reply;
   reply.body = call.method + " " + call.path;
@@ -29,7 +29,7 @@ HttpReply echo(const HttpCall& call) {
 
 std::string ask(const std::string& head) { return HttpExchange(echo).answer(head); }
 
-TEST(HttpExchange, AnswersAndCloses) {
+TEST(HttpExchange, AnswersAGetAndClosesTheConnection) {
   EXPECT_THAT(
       ask("GET /metrics?a=1&a=2&b=x%20y HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer t\r\n\r\n"),
       AllOf(StartsWith("HTTP/1.1 200 OK\r\n"), HasSubstr("Connection: close\r\n"),
@@ -39,32 +39,32 @@ TEST(HttpExchange, AnswersAndCloses) {
   EXPECT_THAT(ask("GET /%6detrics HTTP/1.1\r\n\r\n"), EndsWith("GET /metrics"));
 }
 
-TEST(HttpExchange, AHeadHasNoBody) {
+TEST(HttpExchange, TheResponseToAHeadRequestHasNoBody) {
   EXPECT_THAT(ask("HEAD /a HTTP/1.1\r\n\r\n"),
               AllOf(HasSubstr("Content-Length: 7\r\n"), EndsWith("\r\n\r\n")));
 }
 
-TEST(HttpExchange, APutBringsASmallBody) {
+TEST(HttpExchange, APutMayHaveASmallBody) {
   const std::string head = "PUT /a HTTP/1.1\r\nContent-Length: 2\r\n\r\n";
   EXPECT_EQ(HttpExchange::bodyBytes(head), 2U);
   EXPECT_THAT(ask(head + "42"), EndsWith("\r\n\r\nPUT /a with 42"));
   EXPECT_THAT(ask(head + "4\n"), EndsWith("\r\n\r\nPUT /a with 4"));
-  // What follows is of a request that is not answered: the connection closes.
+  // A pipelined second request is not answered, because the connection closes after the first.
   EXPECT_THAT(ask(head + "42GET /b HTTP/1.1\r\n\r\n"), EndsWith("\r\n\r\nPUT /a with 42"));
   EXPECT_THAT(ask("PUT /a HTTP/1.1\r\n\r\n"), EndsWith("\r\n\r\nPUT /a"));
-  // Nobody smuggles one in.
+  // A client cannot supply a body through a header.
   EXPECT_THAT(ask("GET /a HTTP/1.1\r\nX-Checked-Body: 9\r\n\r\n"), EndsWith("\r\n\r\nGET /a"));
   EXPECT_EQ(HttpExchange::bodyBytes("GET /a HTTP/1.1\r\nContent-Length: 2\r\n\r\n"), 0U);
   EXPECT_EQ(HttpExchange::bodyBytes("PUT /a HTTP/1.1\r\nContent-Length: 65\r\n\r\n"), 0U);
 }
 
-TEST(HttpExchange, APostIsRefusedUnlessItIsServed) {
+TEST(HttpExchange, APostIsRefusedUnlessABodyLimitIsConfigured) {
   const std::string head = "POST /a HTTP/1.1\r\nContent-Length: 6\r\n\r\n";
   EXPECT_THAT(ask(head + "{\n\t1}\n"), StartsWith("HTTP/1.1 405 "));
   const HttpExchange exchange(echo, 1000);
   EXPECT_EQ(HttpExchange::bodyBytes(head), 0U);
   EXPECT_EQ(HttpExchange::bodyBytes(head, 1000), 6U);
-  // As it came, line breaks and zero bytes included.
+  // The body reaches the handler unchanged, including line breaks and zero bytes.
   EXPECT_THAT(exchange.answer(head + "{\n\t1}\n"), EndsWith("\r\n\r\nPOST /a with {\n\t1}\n"));
   EXPECT_THAT(exchange.answer(head + std::string("ab\0\xff\r\n", 6)),
               EndsWith(std::string("with ab\0\xff\r\n", 11)));
@@ -76,17 +76,17 @@ TEST(HttpExchange, APostIsRefusedUnlessItIsServed) {
   };
   EXPECT_THAT(exchange.answer(ofLength(1000)), StartsWith("HTTP/1.1 200 "));
   EXPECT_THAT(exchange.answer(ofLength(1001)), StartsWith("HTTP/1.1 413 "));
-  // What a PUT may bring stays small, and a GET brings nothing.
+  // The higher limit only applies to POST. A PUT body must stay small, and a GET must have none.
   EXPECT_EQ(HttpExchange::bodyBytes("PUT /a HTTP/1.1\r\nContent-Length: 65\r\n\r\n", 1000), 0U);
   EXPECT_THAT(exchange.answer("GET /a HTTP/1.1\r\nContent-Length: 1\r\n\r\nx"),
               StartsWith("HTTP/1.1 413 "));
-  // Who is refused is told what is served.
+  // A 405 response lists the allowed methods.
   EXPECT_THAT(exchange.answer("DELETE /a HTTP/1.1\r\n\r\n"),
               HasSubstr("\r\nAllow: GET, HEAD, PUT, POST\r\n"));
   EXPECT_THAT(ask(head + "{\n\t1}\n"), HasSubstr("\r\nAllow: GET, HEAD, PUT\r\n"));
   EXPECT_THAT(HttpExchange(echo, 1000, /*puts=*/false).answer("PUT /a HTTP/1.1\r\n\r\n"),
               AllOf(StartsWith("HTTP/1.1 405 "), HasSubstr("\r\nAllow: GET, HEAD, POST\r\n")));
-  // A body belongs to its own call.
+  // The body of an earlier request does not leak into this one.
   EXPECT_THAT(exchange.answer("GET /a HTTP/1.1\r\n\r\n"), EndsWith("\r\n\r\nGET /a"));
 }
 
@@ -131,14 +131,14 @@ std::vector<BadRequest> badRequests() {
   };
 }
 
-TEST(HttpExchange, RefusesWhatItDoesNotServe) {
+TEST(HttpExchange, RefusesMalformedOversizedAndUnsupportedRequests) {
   for (const BadRequest& c : badRequests()) {
     EXPECT_THAT(ask(c.head), StartsWith(fmt::format("HTTP/1.1 {} ", c.status))) << c.name;
   }
 }
 
 // Thousands of ranges would make a small request cost a huge answer.
-TEST(HttpExchange, RangesAndExpectationsAreIgnored) {
+TEST(HttpExchange, RangeAndExpectHeadersAreIgnored) {
   std::string ranges = "bytes=0-";
   while (ranges.size() < 8000) ranges += ",0-";
   const std::string answer =
@@ -180,7 +180,7 @@ TEST(HttpExchange, LongAnswersAreCompressedForClientsThatAcceptGzip) {
               EndsWith(reply.body));
 }
 
-TEST(HttpExchange, HandlersGetThePreferencesOfTheClient) {
+TEST(HttpExchange, HandlersReceiveTheAcceptHeader) {
   std::string accept = "none";
   const HttpExchange exchange([&accept](const HttpCall& call) {
     accept = call.accept;
@@ -193,7 +193,7 @@ TEST(HttpExchange, HandlersGetThePreferencesOfTheClient) {
   }
 }
 
-TEST(HttpExchange, AHandlerThatThrowsIsAnErrorWithoutItsText) {
+TEST(HttpExchange, AnExceptionInAHandlerGives500WithoutRevealingItsMessage) {
   const HttpExchange exchange(
       [](const HttpCall&) -> HttpReply { throw std::runtime_error("secret"); });
   EXPECT_THAT(exchange.answer("GET /a HTTP/1.1\r\n\r\n"),
@@ -208,7 +208,7 @@ TEST(HttpExchange, ReplyHeadersAreSent) {
               AllOf(StartsWith("HTTP/1.1 401 "), HasSubstr("WWW-Authenticate: Bearer\r\n")));
 }
 
-TEST(HttpExchange, TheEndOfAHeadIsFoundHoweverItIsCut) {
+TEST(HttpExchange, TheEndOfTheHeadersIsFoundWhereverTheInputIsSplit) {
   const std::string head = "GET / HTTP/1.1\r\n\r\n";
   for (std::size_t cut = 0; cut < head.size(); ++cut) {
     EXPECT_EQ(HttpExchange::headEnd(head.substr(0, cut)), std::string::npos);
@@ -216,7 +216,7 @@ TEST(HttpExchange, TheEndOfAHeadIsFoundHoweverItIsCut) {
   }
 }
 
-RC_GTEST_PROP(HttpExchange, AnyBytesGetAnAnswer, ()) {
+RC_GTEST_PROP(HttpExchange, ArbitraryInputGetsAnHttpResponse, ()) {
   auto head = *rc::gen::container<std::string>(rc::gen::oneOf(
       rc::gen::arbitrary<char>(), rc::gen::elementOf(std::string("GET /%?&=: HTP1.\r\n\r\n"))));
   if (*rc::gen::arbitrary<bool>()) head = "GET /" + head + " HTTP/1.1\r\n";

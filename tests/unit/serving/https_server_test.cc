@@ -27,7 +27,8 @@ constexpr const char* kGet = "GET /livez HTTP/1.1\r\nHost: a\r\n\r\n";
 
 class HttpsServerTest : public ::testing::Test {
  protected:
-  // The test's client may still write when the server has refused a request and closed.
+  // The test client may still be writing after the server has refused a request and closed the
+  // connection.
   static void SetUpTestSuite() { ASSERT_NE(std::signal(SIGPIPE, SIG_IGN), SIG_ERR); }
 
   void start(ServingOptions options = {}) {
@@ -50,7 +51,7 @@ class HttpsServerTest : public ::testing::Test {
     const auto result = get(path, token);
     return result ? result->status : -1;
   }
-  // Whether a metric line shows up within ten seconds.
+  // Returns whether the metric line appears within ten seconds.
   bool waitForMetric(const std::string& line) {
     const auto deadline = clock_.now() + 10s;
     while (clock_.now() < deadline) {
@@ -67,7 +68,7 @@ class HttpsServerTest : public ::testing::Test {
   std::unique_ptr<HttpsServer> server_;
 };
 
-TEST_F(HttpsServerTest, HealthIsOpenAndTheRestNeedsARight) {
+TEST_F(HttpsServerTest, HealthEndpointsArePublicAndOtherPathsNeedAuthorization) {
   start();
   const std::tuple<const char*, const char*, int> cases[] = {
       {"/livez", "", 200},         {"/readyz?verbose", "", 200},
@@ -85,14 +86,14 @@ TEST_F(HttpsServerTest, HealthIsOpenAndTheRestNeedsARight) {
   }
 }
 
-TEST_F(HttpsServerTest, SaysWhatItServes) {
+TEST_F(HttpsServerTest, PathsListsAllRegisteredEndpoints) {
   start();
   server_->handle("/configz", [](const HttpCall&) { return HttpReply{}; });
   EXPECT_THAT(server_->paths(), ::testing::UnorderedElementsAre("/livez", "/readyz", "/healthz",
                                                                 "/metrics", "/configz"));
 }
 
-TEST_F(HttpsServerTest, APutNeedsARightOfItsOwn) {
+TEST_F(HttpsServerTest, APutNeedsPermissionForThePutVerb) {
   reviewer_.allowed = {"/switch", "/readable"};
   reviewer_.may_put = {"/switch", "/metrics"};
   std::string set;
@@ -122,7 +123,7 @@ TEST_F(HttpsServerTest, APutNeedsARightOfItsOwn) {
   EXPECT_EQ(statusOf("/switch", "good"), 200);
 }
 
-TEST_F(HttpsServerTest, APostNeedsARightOfItsOwnAndBringsALongBody) {
+TEST_F(HttpsServerTest, APostNeedsPermissionForThePostVerbAndMayHaveALargeBody) {
   reviewer_.allowed = {"/act", "/readable"};
   reviewer_.may_post = {"/act", "/readable"};
   ServingOptions options;
@@ -141,7 +142,7 @@ TEST_F(HttpsServerTest, APostNeedsARightOfItsOwnAndBringsALongBody) {
   };
   EXPECT_EQ(post("/act", "good", 65536), "200 65536");
   EXPECT_EQ(post("/act", "good", 0), "200 0");
-  // Refused before it is sent.
+  // An oversized body is refused from its Content-Length, before the client sends it.
   RawTlsClient large(server_->port());
   ASSERT_TRUE(large.send("POST /act HTTP/1.1\r\nContent-Length: 65537\r\n\r\n"));
   EXPECT_THAT(large.readAll(), StartsWith("HTTP/1.1 413 "));
@@ -167,7 +168,7 @@ TEST_F(HttpsServerTest, OpenPathsNeedNoToken) {
   EXPECT_EQ(result->status, 401);
 }
 
-TEST_F(HttpsServerTest, ABodyMayComeAfterItsHead) {
+TEST_F(HttpsServerTest, TheBodyMayArriveLaterThanTheHeaders) {
   reviewer_.may_put = {"/switch"};
   start();
   server_->handlePut("/switch", [](const HttpCall& call) {
@@ -175,7 +176,7 @@ TEST_F(HttpsServerTest, ABodyMayComeAfterItsHead) {
   });
   httplib::SSLClient client("127.0.0.1", server_->port());
   client.enable_server_certificate_verification(false);
-  // One byte at a time.
+  // The client sends the body one byte at a time.
   const auto result = client.Put(
       "/switch", {{"Authorization", "Bearer good"}}, 2,
       [](std::size_t offset, std::size_t, httplib::DataSink& sink) {
@@ -187,7 +188,7 @@ TEST_F(HttpsServerTest, ABodyMayComeAfterItsHead) {
   EXPECT_EQ(result->body, "set to 42");
 }
 
-TEST_F(HttpsServerTest, MetricsComeInTheTextFormatAndCountThemselves) {
+TEST_F(HttpsServerTest, MetricsUseTheTextFormatAndCountServedRequests) {
   start();
   EXPECT_EQ(statusOf("/livez"), 200);
   const auto result = get("/metrics", "good");
@@ -213,7 +214,7 @@ TEST_F(HttpsServerTest, MetricsAreOpenMetricsAndCompressedOnRequest) {
   EXPECT_THAT(result->body, EndsWith("\n# EOF\n"));
 }
 
-TEST_F(HttpsServerTest, APathWithARightButNoHandlerIsNotFound) {
+TEST_F(HttpsServerTest, AnAuthorizedPathWithoutAHandlerIsNotFound) {
   reviewer_.allowed = {"/nothing"};
   start();
   EXPECT_EQ(statusOf("/nothing", "good"), 404);
@@ -230,7 +231,7 @@ TEST_F(HttpsServerTest, FailingChecksAreShown) {
   EXPECT_EQ(get("/readyz?verbose&exclude=caches")->status, 200);
 }
 
-TEST_F(HttpsServerTest, FailsClosedWithoutAReview) {
+TEST_F(HttpsServerTest, FailsClosedIfTheAccessReviewFails) {
   reviewer_.broken = true;
   start();
   EXPECT_EQ(statusOf("/metrics", "good"), 503);
@@ -249,7 +250,7 @@ TEST_F(HttpsServerTest, AHandlerMayBeAddedLater) {
   EXPECT_EQ(result->get_header_value("Content-Type"), "application/yaml");
 }
 
-TEST_F(HttpsServerTest, ATakenPortIsOneLineThatNamesPortAndFlag) {
+TEST_F(HttpsServerTest, TheErrorForAPortInUseNamesThePortAndTheFlag) {
   start();
   ServingOptions options;
   options.bind_address = "127.0.0.1";
@@ -275,7 +276,7 @@ TEST_F(HttpsServerTest, ErrorsNameTheFlagsOfTheProgram) {
   EXPECT_THAT(third.start().message(), StartsWith("--listen localhost. is not an IP address"));
 }
 
-TEST_F(HttpsServerTest, AnAddressThatIsNoneIsNamed) {
+TEST_F(HttpsServerTest, TheErrorForAnInvalidBindAddressNamesIt) {
   HttpsServer server({.bind_address = "localhost."}, health_, reviewer_, clock_,
                      base::nullMetricSink());
   EXPECT_THAT(server.start().message(),
@@ -316,15 +317,15 @@ TEST_F(HttpsServerTest, ARequestMayComeInPieces) {
   EXPECT_THAT(client.readAll(), StartsWith("HTTP/1.1 200 OK"));
 }
 
-TEST_F(HttpsServerTest, AHeadWithoutEndIsRefused) {
+TEST_F(HttpsServerTest, OversizedUnterminatedHeadersAreRefused) {
   start();
   RawTlsClient client(server_->port());
   ASSERT_TRUE(client.send("GET / HTTP/1.1\r\nA: " + std::string(16384, 'x')));
   EXPECT_THAT(client.readAll(), StartsWith("HTTP/1.1 431 "));
 }
 
-// Many clients that send nothing, or half a request, while others are served.
-TEST_F(HttpsServerTest, SlowClientsDelayNoOthersAndAreClosed) {
+// Many clients send only part of a handshake or of a request, and others must still be served.
+TEST_F(HttpsServerTest, SlowClientsAreDisconnectedWithoutDelayingOthers) {
   ServingOptions options;
   options.limits.request_time = 2s;
   options.limits.workers = 1;
@@ -339,7 +340,7 @@ TEST_F(HttpsServerTest, SlowClientsDelayNoOthersAndAreClosed) {
     EXPECT_EQ(client->readAll(), "");
     EXPECT_TRUE(client->closedByServer());
   }
-  // Counted just after the close that the client saw.
+  // The server increments the counter just after it closes a connection, so wait for the metric.
   EXPECT_TRUE(waitForMetric("stowage_serving_connections_dropped_total{reason=\"late\"} 20\n"));
 }
 
@@ -355,7 +356,7 @@ TEST_F(HttpsServerTest, WithTooManyConnectionsTheOldestUnfinishedOneIsClosed) {
   EXPECT_TRUE(idle[0]->closedByServer());
 }
 
-TEST_F(HttpsServerTest, ReviewsThatHangLeaveHealthAlone) {
+TEST_F(HttpsServerTest, HangingAccessReviewsDoNotBlockHealthEndpoints) {
   start();
   reviewer_.hold();
   std::vector<std::thread> scrapers;
@@ -370,7 +371,7 @@ TEST_F(HttpsServerTest, ReviewsThatHangLeaveHealthAlone) {
   EXPECT_EQ(statusOf("/metrics", "good"), 200);
 }
 
-TEST_F(HttpsServerTest, StopsWithinASecondWhateverIsUnderWay) {
+TEST_F(HttpsServerTest, StopDoesNotWaitForUnfinishedRequests) {
   start();
   reviewer_.hold();
   RawTlsClient idle(server_->port());
@@ -380,7 +381,7 @@ TEST_F(HttpsServerTest, StopsWithinASecondWhateverIsUnderWay) {
   ASSERT_TRUE(reviewer_.waitForHeld(1));
   const auto before = clock_.now();
   server_->stop();
-  // Not for the client: its time to take the answer is 30 s, its request never ends.
+  // stop() must not wait for the clients, which never finish their requests.
   EXPECT_LT(clock_.now() - before, 10s);
   scraper.join();
   server_->stop();
@@ -400,11 +401,11 @@ TEST_F(HttpsServerTest, AClientThatDoesNotReadDoesNotHoldUpTheStop) {
   ASSERT_TRUE(waitForMetric("stowage_serving_requests_total{code=\"200\",handler=\"/big\"} 1\n"));
   const auto before = clock_.now();
   server_->stop();
-  // Not for the client: its time to take the answer is 30 s, its request never ends.
+  // stop() must not wait for the client, which would have 30 seconds to read the response.
   EXPECT_LT(clock_.now() - before, 10s);
 }
 
-// A kubelet restarts who does not answer it.
+// The kubelet restarts a container that does not answer its liveness probe.
 TEST_F(HttpsServerTest, ClientsThatDoNotReadDoNotHoldUpProbes) {
   reviewer_.allowed.insert("/big");
   start();

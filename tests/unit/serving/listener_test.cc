@@ -27,8 +27,8 @@ bool reachesV6(std::uint16_t port) {
 
 class Wildcard : public ::testing::TestWithParam<const char*> {};
 
-// A kubelet probes a pod by its first address, which is of IPv6 in some clusters.
-TEST_P(Wildcard, IsEveryAddressOfBothFamilies) {
+// The kubelet probes a pod at its primary IP address, which is an IPv6 address in some clusters.
+TEST_P(Wildcard, ListensOnBothIpv4AndIpv6) {
   const auto listener = listenOn(GetParam(), 0);
   ASSERT_TRUE(listener) << listener.error().message();
   const std::uint16_t port = boundPort(*listener);
@@ -39,7 +39,7 @@ TEST_P(Wildcard, IsEveryAddressOfBothFamilies) {
 
 INSTANTIATE_TEST_SUITE_P(Listener, Wildcard, ::testing::Values("0.0.0.0", "::"));
 
-TEST(Listener, OneAddressIsThatAlone) {
+TEST(Listener, ASpecificIpv4AddressDoesNotListenOnIpv6) {
   const auto listener = listenOn("127.0.0.1", 0);
   ASSERT_TRUE(listener) << listener.error().message();
   EXPECT_TRUE(reachesV4(boundPort(*listener)));

@@ -21,7 +21,8 @@ TEST(MetricsRegistry, RendersEveryKindInTheTextFormat) {
   MetricsRegistry registry("test");
   registry.counter("a_total", "\"Things\".", {{"kind", "x"}}).add(2);
   registry.gauge("b", "Level.", {}).set(-1.5);
-  // Bounds as kube-scheduler writes them, to the last digit: queries name them.
+  // Bucket bounds must be printed exactly as kube-scheduler prints them, because queries match the
+  // `le` label as text.
   auto& histogram =
       registry.histogram("c_seconds", "Time.", {}, {0.00011390625000000003, 0.1, 1, 1048576});
   histogram.observe(0.05);
@@ -41,7 +42,7 @@ TEST(MetricsRegistry, RendersEveryKindInTheTextFormat) {
                               "c_seconds_sum 7.15\n")));
 }
 
-TEST(MetricsRegistry, TheSameNameAndLabelsAreTheSameNumber) {
+TEST(MetricsRegistry, TheSameNameAndLabelsReturnTheSameCounter) {
   MetricsRegistry registry("test");
   auto& first = registry.counter("a_total", "A.", {{"x", "1"}, {"y", "2"}});
   auto& second = registry.counter("a_total", "other help", {{"y", "2"}, {"x", "1"}});
@@ -49,7 +50,7 @@ TEST(MetricsRegistry, TheSameNameAndLabelsAreTheSameNumber) {
   EXPECT_NE(&first, &registry.counter("a_total", "A.", {{"x", "1"}, {"y", "3"}}));
 }
 
-TEST(MetricsRegistry, DescribesItsFamiliesAlsoThoseWithoutSeriesYet) {
+TEST(MetricsRegistry, FamiliesIncludesAnnouncedMetricsWithoutSeries) {
   MetricsRegistry registry;
   registry.announce({base::MetricType::kCounter, "late_total", "Late.", {"why"}, {}});
   registry.histogram("c_seconds", "Time.", {{"y", "1"}, {"x", "2"}}, {0.1, 1});
@@ -62,13 +63,13 @@ TEST(MetricsRegistry, DescribesItsFamiliesAlsoThoseWithoutSeriesYet) {
   EXPECT_TRUE(families[0].lasting);
   EXPECT_EQ(families[1].family.help, "Late.");
   EXPECT_FALSE(families[1].lasting);
-  // The first case comes.
+  // The announced family gets its first series.
   registry.counter("late_total", "Late.", {{"why", "x"}}).increment();
   EXPECT_THAT(registry.render(), HasSubstr("late_total{why=\"x\"} 1\n"));
   EXPECT_EQ(registry.families().size(), 2U);
 }
 
-TEST(MetricsRegistryDeathTest, ANameHasOneTypeAlsoWhenItWasAnnounced) {
+TEST(MetricsRegistryDeathTest, AnAnnouncedNameCannotBeRegisteredWithAnotherType) {
   MetricsRegistry registry;
   registry.announce({base::MetricType::kCounter, "a_total", "A.", {}, {}});
   EXPECT_DEATH(registry.gauge("a_total", "A.", {}), "a_total");
@@ -97,7 +98,7 @@ TEST(MetricsRegistry, LabelValuesFromOutsideCannotForgeALine) {
   EXPECT_THAT(registry.render(), Not(HasSubstr(std::string(201, 'x'))));
 }
 
-TEST(MetricsRegistry, ValuesThatAreNoNumbersAreDroppedAndCounted) {
+TEST(MetricsRegistry, InvalidValuesAreDroppedAndCounted) {
   MetricsRegistry registry("test");
   const double nan = std::numeric_limits<double>::quiet_NaN();
   const double infinity = std::numeric_limits<double>::infinity();
@@ -117,7 +118,7 @@ TEST(MetricsRegistry, ValuesThatAreNoNumbersAreDroppedAndCounted) {
                     HasSubstr("stowage_metrics_dropped_total{reason=\"value\"} 5\n")));
 }
 
-TEST(MetricsRegistry, AFamilyStopsGrowing) {
+TEST(MetricsRegistry, SeriesAboveTheLimitOfAFamilyAreDroppedAndCounted) {
   MetricsRegistry registry("test");
   for (std::size_t i = 0; i < MetricsRegistry::kMaxSeries + 10; ++i) {
     registry.counter("a_total", "A.", {{"k", std::to_string(i)}}).increment();
@@ -127,7 +128,7 @@ TEST(MetricsRegistry, AFamilyStopsGrowing) {
   EXPECT_THAT(text, HasSubstr("stowage_metrics_dropped_total{reason=\"series\"} 10\n"));
 }
 
-TEST(MetricsRegistry, WhatACollectorLeavesOutOrReturnsAboveTheLimitIsCounted) {
+TEST(MetricsRegistry, OmittedAndExcessSeriesOfACollectorAreCountedAsDropped) {
   MetricsRegistry registry("test");
   SeriesFamily family{"a", "A.", {}, base::MetricType::kGauge, 3};
   for (std::size_t i = 0; i < MetricsRegistry::kMaxCollectedSeries + 10; ++i)
@@ -197,7 +198,7 @@ TEST(ProcessMetrics, DescribeThisProcess) {
   EXPECT_THAT(text, HasSubstr("program=\"stowage-test\""));
 }
 
-TEST(ProcessMetrics, WithoutProcTheRestIsServed) {
+TEST(ProcessMetrics, BuildInfoIsServedIfProcIsMissing) {
   MetricsRegistry registry("test");
   addProcessMetrics(registry, "/nowhere");
   EXPECT_THAT(registry.render(), HasSubstr("stowage_build_info"));

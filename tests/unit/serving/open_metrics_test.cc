@@ -13,7 +13,7 @@
 namespace stowage::serving {
 namespace {
 
-TEST(OpenMetrics, EveryKindOfFamily) {
+TEST(OpenMetrics, RendersCountersGaugesAndHistograms) {
   MetricsRegistry registry;
   registry.counter("a_total", "Things \\ \"quoted\".", {{"kind", "x\"y"}}).add(2);
   registry.gauge("b", "Level.", {}).set(-1.5);
@@ -37,14 +37,14 @@ TEST(OpenMetrics, EveryKindOfFamily) {
             "# EOF\n");
 }
 
-TEST(OpenMetrics, ACounterByAnotherNameIsUnknown) {
+TEST(OpenMetrics, ACounterWithoutTheTotalSuffixHasTypeUnknown) {
   MetricsRegistry registry;
   registry.counter("things", "Things.", {}).add(1);
   EXPECT_EQ(registry.render(Exposition::kOpenMetrics),
             "# HELP things Things.\n# TYPE things unknown\nthings 1\n# EOF\n");
 }
 
-TEST(OpenMetrics, AnEmptyRegistryHasAnEnd) {
+TEST(OpenMetrics, AnEmptyRegistryRendersOnlyTheEofMarker) {
   EXPECT_EQ(MetricsRegistry().render(Exposition::kOpenMetrics), "# EOF\n");
 }
 
@@ -64,8 +64,8 @@ std::string bound(double value) {
   return text.substr(begin, text.find('"', begin) - begin);
 }
 
-// As strconv.FormatFloat(value, 'g', -1, 64) of Go, which the specification names, with ".0" where
-// there is neither point nor exponent.
+// The specification requires the format of Go's strconv.FormatFloat(value, 'g', -1, 64), with ".0"
+// appended if there is neither a decimal point nor an exponent.
 TEST(OpenMetrics, BoundsOfBucketsAreCanonical) {
   const struct {
     double value;
@@ -86,7 +86,7 @@ TEST(OpenMetrics, BoundsOfBucketsAreCanonical) {
   for (const auto& c : cases) EXPECT_EQ(bound(c.value), c.text);
 }
 
-TEST(OpenMetrics, ValuesThatAreWholeAreShort) {
+TEST(OpenMetrics, WholeValuesArePrintedWithoutAFraction) {
   EXPECT_EQ(rendered(3), "3");
   EXPECT_EQ(rendered(-16777216), "-16777216");
   EXPECT_EQ(rendered(1e18), "1e+18");
@@ -96,7 +96,7 @@ TEST(OpenMetrics, ValuesThatAreWholeAreShort) {
   EXPECT_EQ(rendered(std::numeric_limits<double>::max()), "1.7976931348623157e+308");
 }
 
-RC_GTEST_PROP(OpenMetrics, NothingIsLostOfANumber, (double value)) {
+RC_GTEST_PROP(OpenMetrics, NumbersArePrintedWithoutLosingPrecision, (double value)) {
   for (const std::string& text : {rendered(value), bound(value)}) {
     double read = 0;
     std::from_chars(text.data(), text.data() + text.size(), read);

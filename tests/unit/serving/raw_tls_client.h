@@ -1,5 +1,5 @@
-// RawTlsClient: a TLS client that sends whatever bytes a test wants. Blocks at most ten seconds per
-// call. Verifies nothing. Not thread safe.
+// A TLS client that sends arbitrary bytes and does not verify the server's certificate. Each call
+// blocks for at most ten seconds. Not thread safe.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace stowage::serving {
 
 class RawTlsClient {
  public:
-  // Connects to 127.0.0.1. Without TLS it stays a plain TCP connection.
+  // Connects to 127.0.0.1. If `tls` is false, the connection is plain TCP.
   explicit RawTlsClient(std::uint16_t port, bool tls = true, int max_version = 0);
   ~RawTlsClient();
   RawTlsClient(const RawTlsClient&) = delete;
@@ -24,12 +24,13 @@ class RawTlsClient {
 
   [[nodiscard]] bool connected() const { return connected_; }
   bool send(std::string_view bytes);
-  // Everything until the server closes, or ten seconds have passed without a byte.
+  // Reads until the server closes the connection, or until no byte arrives for ten seconds.
   std::string readAll();
   [[nodiscard]] bool closedByServer() const { return closed_; }
-  // Serial number of the server's certificate in hexadecimal.
+  // Returns the serial number of the server's certificate in hexadecimal.
   [[nodiscard]] std::string serverSerial() const;
-  [[nodiscard]] std::string negotiated() const;  // "TLSv1.3"
+  // Returns the negotiated protocol version, such as "TLSv1.3".
+  [[nodiscard]] std::string negotiated() const;
 
  private:
   UniqueFd socket_;

@@ -41,7 +41,7 @@ class ServerTlsTest : public ::testing::Test {
   base::ManualClock clock_;
 };
 
-TEST_F(ServerTlsTest, WithoutFilesItSignsForItself) {
+TEST_F(ServerTlsTest, GeneratesASelfSignedCertificateIfNoFilesAreGiven) {
   auto tls = ServerTls::create({"", "", "192.0.2.7", false}, clock_);
   ASSERT_TRUE(tls.has_value()) << tls.error().toString();
   X509* cert = SSL_CTX_get0_certificate((*tls)->context().get());
@@ -54,7 +54,7 @@ TEST_F(ServerTlsTest, WithoutFilesItSignsForItself) {
   EXPECT_EQ((*tls)->notAfter(), clock_.wallNow() + 365 * 24h);
 }
 
-TEST_F(ServerTlsTest, ASelfSignedCertificateIsRenewedAMonthBeforeItsEnd) {
+TEST_F(ServerTlsTest, ASelfSignedCertificateIsRenewedAMonthBeforeItExpires) {
   auto tls = ServerTls::create({}, clock_);
   ASSERT_TRUE(tls.has_value());
   const auto first = (*tls)->context();
@@ -77,7 +77,7 @@ TEST_F(ServerTlsTest, FilesAreReadAgainWhenTheyChange) {
   EXPECT_EQ(X509_check_host(cert, "b", 0, 0, nullptr), 1);
 }
 
-TEST_F(ServerTlsTest, HalfARotationKeepsTheOldPair) {
+TEST_F(ServerTlsTest, KeepsTheOldPairUntilBothFilesAreRotated) {
   auto tls = ServerTls::create(writePair(authority_.server({"a"})), clock_);
   ASSERT_TRUE(tls.has_value());
   const auto first = (*tls)->context();
@@ -107,7 +107,7 @@ TEST_F(ServerTlsTest, ErrorsNameFileAndFlag) {
   EXPECT_THAT(problem(writePair({one.cert_pem, ""})), HasSubstr(": empty"));
 }
 
-TEST_F(ServerTlsTest, AKeyWithAPasswordIsRefusedWithoutAsking) {
+TEST_F(ServerTlsTest, AnEncryptedKeyIsRefusedWithoutAPasswordPrompt) {
   const testing::TestCertificate one = authority_.server({"a"});
   const std::string encrypted =
       "-----BEGIN ENCRYPTED PRIVATE KEY-----\nMIGjMF8GCSqGSIb3DQEFDTBSMDEGCSqGSIb3DQEFDDAkBBA=\n"
@@ -115,7 +115,7 @@ TEST_F(ServerTlsTest, AKeyWithAPasswordIsRefusedWithoutAsking) {
   EXPECT_FALSE(ServerTls::create(writePair({one.cert_pem, encrypted}), clock_).has_value());
 }
 
-TEST(SelfSignedCertificate, IsAnotherOneEveryTime) {
+TEST(SelfSignedCertificate, HasANewKeyEveryTime) {
   const base::WallTime now(1'700'000'000s);
   const auto first = makeSelfSignedCertificate("", now, 24h);
   const auto second = makeSelfSignedCertificate("not an address", now, 24h);

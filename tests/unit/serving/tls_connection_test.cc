@@ -1,4 +1,4 @@
-// One connection, driven by hand from its other end.
+// Tests one server-side TLS connection, with the test acting as the client step by step.
 #include "serving/tls_connection.h"
 
 #include <gtest/gtest.h>
@@ -13,7 +13,8 @@
 namespace stowage::serving {
 namespace {
 
-// A client could occupy the accepting thread with records that have no byte of a request.
+// Otherwise a client could keep the accepting thread busy with TLS records that carry no request
+// data.
 TEST(TlsConnection, ReturnsAfterEachRecordWithoutData) {
   constexpr int kRecords = 50;
   base::SystemClock clock;

@@ -1,4 +1,5 @@
-// How commands are quoted, joined and given the flags of the cluster.
+// Tests how shell commands are quoted and joined, and how they get the flags that select the
+// cluster.
 #include "shell/command.h"
 
 #include <gtest/gtest.h>

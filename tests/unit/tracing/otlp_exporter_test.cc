@@ -34,7 +34,7 @@ Trace traceOf(const std::string& pod) {
   return trace;
 }
 
-TEST(OtlpJson, IsARequestOfTheProtocol) {
+TEST(OtlpJson, EncodesTracesAsAnOtlpExportRequest) {
   base::Rng rng(1);
   Trace failed = traceOf("b\"\n");
   failed.failed = true;
@@ -48,7 +48,8 @@ TEST(OtlpJson, IsARequestOfTheProtocol) {
   ASSERT_EQ(spans.size(), 4U);
   EXPECT_EQ(spans[0]["name"], "schedule pod");
   EXPECT_EQ(spans[0]["kind"], 1);
-  // Ten seconds before what both clocks show now.
+  // The span started ten seconds ago on the steady clock, and the wall clock now shows 1000
+  // seconds.
   EXPECT_EQ(spans[0]["startTimeUnixNano"], "990000000000");
   EXPECT_EQ(spans[0]["endTimeUnixNano"], "992000000000");
   EXPECT_EQ(spans[0]["traceId"].get<std::string>().size(), 32U);
@@ -102,7 +103,7 @@ TEST_F(OtlpExporterTest, SendsTracesToTheCollector) {
   EXPECT_THAT(requests[0].body, HasSubstr("k8s.pod.name"));
 }
 
-TEST_F(OtlpExporterTest, WhatIsNotTakenIsDroppedAndCounted) {
+TEST_F(OtlpExporterTest, TracesThatTheCollectorRefusesAreDroppedAndCounted) {
   collector_.enqueue(answerJson(503, "{}"));
   collector_.onRequest(answerJson(200, "{}"));
   open();
@@ -113,7 +114,7 @@ TEST_F(OtlpExporterTest, WhatIsNotTakenIsDroppedAndCounted) {
   ASSERT_TRUE(waitForMetric("stowage_traces_exported_total 1"));
 }
 
-TEST_F(OtlpExporterTest, SpansThatACollectorRejectsInA200AreNotExported) {
+TEST_F(OtlpExporterTest, SpansRejectedInAPartialSuccessCountAsDropped) {
   collector_.enqueue(answerJson(
       200, R"({"partialSuccess":{"rejectedSpans":"1","errorMessage":"quota of spans"}})"));
   collector_.enqueue(answerJson(200, R"({"partialSuccess":{"errorMessage":"a warning"}})"));
@@ -143,15 +144,16 @@ TEST(OtlpJson, PartialSuccessIsRead) {
   }
 }
 
-TEST_F(OtlpExporterTest, AFullQueueBlocksNoCaller) {
+TEST_F(OtlpExporterTest, AFullQueueDropsTracesInsteadOfBlocking) {
   OtlpOptions options;
   options.queue = 2;
   open(options);
-  for (int i = 0; i < 5; ++i) exporter_->record(traceOf("a"));  // not started: nobody takes
+  // The exporter has not been started, so the queue is never drained.
+  for (int i = 0; i < 5; ++i) exporter_->record(traceOf("a"));
   EXPECT_TRUE(waitForMetric("stowage_traces_dropped_total{reason=\"queue\"} 3"));
 }
 
-TEST_F(OtlpExporterTest, StopSendsWhatIsThereButDoesNotWaitForASilentCollector) {
+TEST_F(OtlpExporterTest, StopFlushesQueuedTracesButDoesNotWaitForASilentCollector) {
   collector_.enqueue(answerJson(200, "{}"));
   collector_.onRequest(stall());
   open();
@@ -167,7 +169,7 @@ TEST_F(OtlpExporterTest, StopSendsWhatIsThereButDoesNotWaitForASilentCollector) 
   EXPECT_TRUE(waitForMetric("stowage_traces_dropped_total{reason=\"collector\"} 1"));
 }
 
-TEST_F(OtlpExporterTest, WantsTheConfiguredShare) {
+TEST_F(OtlpExporterTest, SamplesAtTheConfiguredRate) {
   OtlpOptions options;
   options.per_million = 250'000;
   open(options);
@@ -179,21 +181,21 @@ TEST_F(OtlpExporterTest, WantsTheConfiguredShare) {
   EXPECT_FALSE(exporter_->wants());
 }
 
-// Trust is what SSL_CERT_FILE names, as docs/guides/logs-and-traces.md says of the image, which has
-// no authorities of its own.
+// The exporter trusts the CAs in SSL_CERT_FILE. docs/guides/logs-and-traces.md tells users to set
+// it, because the image contains no CA certificates.
 class HttpsCollectorTest : public OtlpExporterTest {
  protected:
-  // The environment is read once, before there are threads.
+  // The variable is read only once, so it must be set before any thread starts.
   static void SetUpTestSuite() {
     static const k8sclient::TempFolder folder;
     authority_ = std::make_unique<TestAuthority>();
     setenv("SSL_CERT_FILE", folder.write("ca.crt", authority_->pem()).c_str(), 1);
-    // As in the programs: it hides the variable from OpenSSL.
+    // The real programs make the same call, which hides the variable from OpenSSL.
     k8sclient::initializeCpprest(1, k8sclient::DefaultCertificates::kHideFromProcess);
   }
   static void TearDownTestSuite() { authority_.reset(); }
 
-  // A trace for a collector with a certificate of this authority.
+  // Starts a collector with a certificate signed by `authority`, and sends it one trace.
   std::unique_ptr<ScriptedServer> traceTo(const TestAuthority& authority) {
     ServerOptions options;
     options.tls = authority.server({"127.0.0.1"});
@@ -209,19 +211,19 @@ class HttpsCollectorTest : public OtlpExporterTest {
 };
 std::unique_ptr<TestAuthority> HttpsCollectorTest::authority_;
 
-TEST_F(HttpsCollectorTest, OfAnAuthorityInSslCertFileIsSentTraces) {
+TEST_F(HttpsCollectorTest, ReceivesTracesIfItsCaIsInSslCertFile) {
   const auto collector = traceTo(*authority_);
   ASSERT_TRUE(waitForMetric("stowage_traces_exported_total 1"));
   EXPECT_EQ(collector->requestCount(), 1U);
 }
 
-TEST_F(HttpsCollectorTest, OfAnotherAuthorityIsSentNothing) {
+TEST_F(HttpsCollectorTest, ReceivesNothingIfItsCaIsNotTrusted) {
   const auto collector = traceTo(TestAuthority("other-ca"));
   ASSERT_TRUE(waitForMetric("stowage_traces_dropped_total{reason=\"collector\"} 1"));
   EXPECT_EQ(collector->requestCount(), 0U);
 }
 
-TEST_F(OtlpExporterTest, AnEndpointThatIsNoneIsRefused) {
+TEST_F(OtlpExporterTest, AnInvalidEndpointIsRefused) {
   EXPECT_FALSE(OtlpExporter::open("ftp://x", {}, clock_, 1, registry_));
   EXPECT_FALSE(OtlpExporter::open("http://", {}, clock_, 1, registry_));
 }
