@@ -1,4 +1,4 @@
-// What docs/guides/statefulgroup.md tells people to do: taking over what others left, the example.
+// Tests the tasks of docs/guides/statefulgroup.md: adopting existing pods and creating the example.
 #include <gmock/gmock.h>
 
 #include "integration/operator/operator_world.h"
@@ -20,7 +20,7 @@ class AdoptionIt : public OperatorWorld {
     const auto done = cluster_.kubectl(all);
     ASSERT_EQ(done.exit_code, 0) << done.output;
   }
-  // Uids of the controllers of a group's pods, and of the group that their labels name.
+  // Returns two UIDs for each pod of the group: that of its controller and that in its group label.
   std::vector<std::string> owners(const std::string& name) {
     std::vector<std::string> uids;
     for (const auto& [pod, object] : pods(name)) {
@@ -58,7 +58,7 @@ TEST_F(AdoptionIt, ARecreatedGroupAdoptsItsPodsWithoutARestart) {
       30s));
 }
 
-TEST_F(AdoptionIt, AStatefulSetBecomesAGroup) {
+TEST_F(AdoptionIt, AGroupAdoptsThePodsAndVolumesOfAnOrphanedStatefulSet) {
   std::vector<Json> objects;
   for (int i = 0; i < 3; ++i) {
     objects.push_back({{"apiVersion", "v1"},
@@ -109,20 +109,21 @@ TEST_F(AdoptionIt, AStatefulSetBecomesAGroup) {
   EXPECT_THAT(owners("db"), Each(getGroup("db")["metadata"]["uid"].get<std::string>()));
   EXPECT_EQ(volume("data-db-2"), before);
   EXPECT_THAT(namesOf("persistentvolumeclaims", "db"), SizeIs(3));
-  // One after another, and by eviction.
+  // The operator records an event for each pod that it adopts.
   EXPECT_THAT(eventsOf("db", "SuccessfulAdopt"), SizeIs(::testing::Ge(3U)));
   const Json pod = pods("db")["db-0"];
   EXPECT_EQ(pod["spec"]["subdomain"], "db-nodes");
 }
 
-// A pod of it cannot run here; but the API server takes all of it.
+// The example's pods cannot run here, but the API server must accept all of its objects.
 TEST_F(AdoptionIt, TheExampleIsAccepted) {
   run({"create", "-f", sourcePath("examples/primary-replica/group.yaml")});
   await("log", "TemplateValid", "True/Accepted");
   EXPECT_TRUE(waitFor([&] { return pods("log").size() == 3; }, 30s));
   EXPECT_THAT(namesOf("services", "log"),
               ElementsAre("log-0-client", "log-0-peers", "log-0-primary"));
-  // One above the steady 2, because no member has caught up (docs/decisions/0029).
+  // minAvailable is 3 instead of the usual 2, because no member has caught up
+  // (docs/decisions/0029).
   EXPECT_EQ(getObject(cluster_, {"pdb", "log-0", "-n", ns_})["spec"]["minAvailable"], 3);
 }
 

@@ -1,5 +1,5 @@
-// The client's main paths on a real kube-apiserver: verbs on both lanes, lists and watches, and
-// what happens to them when the network or the server misbehaves.
+// Tests the API client on a real kube-apiserver: all verbs on both transports (the default lane and
+// the fast lane), lists and watches, and recovery from network and server failures.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -28,7 +28,7 @@ using k8sclient::CallOptions;
 using k8sclient::PatchType;
 using nlohmann::json;
 
-// Real time that a test can move forward, so that a file is "50 s old" at once.
+// A real clock that a test can move forward, so that it need not wait until a token file is reread.
 class ShiftedClock final : public base::Clock {
  public:
   [[nodiscard]] base::SteadyTime now() const override { return real_.now() + offset_.load(); }
@@ -75,7 +75,7 @@ class ClientOnRealApi : public ::testing::Test {
   }
 
   ControlPlane& cluster_ = ControlPlane::instance();
-  // On a watch of that lane.
+  // Checks that a watch on `lane` misses no change when its connection is cut, delayed or stalled.
   void watchThroughABadNetwork(CallOptions::Lane lane);
 
   ShiftedClock clock_;
@@ -107,7 +107,7 @@ struct PodWatch {
   std::unique_ptr<k8sclient::Reflector<kubeapi::Pod>> reflector;
 };
 
-TEST_F(ClientOnRealApi, EveryVerbWorksOnBothLanes) {
+TEST_F(ClientOnRealApi, EveryVerbWorksOnBothTransports) {
   auto api = connect(adminConfig());
   for (const auto lane : {CallOptions::Lane::kDefault, CallOptions::Lane::kFast}) {
     CallOptions options;
@@ -156,7 +156,7 @@ TEST_F(ClientOnRealApi, EveryVerbWorksOnBothLanes) {
   }
 }
 
-TEST_F(ClientOnRealApi, ListsInPagesAndByStreamSeeTheSameAndFollowChanges) {
+TEST_F(ClientOnRealApi, PagedAndStreamedListsSeeTheSamePodsAndChanges) {
   auto api = connect(adminConfig());
   std::set<std::string> want;
   for (int i = 0; i < 7; ++i) {
@@ -202,17 +202,17 @@ void ClientOnRealApi::watchThroughABadNetwork(CallOptions::Lane lane) {
   const int connections = relay.connectionCount();
   createPod("d");
   ASSERT_EQ(cluster_.kubectl({"delete", "pod", "a", "-n", ns_, "--now"}).exit_code, 0);
-  // The stalled stream is given up for its silence; then the network comes back.
+  // Wait until the reflector abandons the idle stream and reconnects, then restore the network.
   EXPECT_TRUE(waitFor([&] { return relay.connectionCount() > connections; }, 20s));
   relay.stall(false);
   EXPECT_TRUE(watch.sees({"b", "c", "d"})) << "after a stall";
 }
 
-TEST_F(ClientOnRealApi, WatchThroughAProxyThatCutsDelaysAndStallsLosesNothing) {
+TEST_F(ClientOnRealApi, AWatchMissesNoChangeOnAnUnreliableNetwork) {
   watchThroughABadNetwork(CallOptions::Lane::kDefault);
 }
 
-TEST_F(ClientOnRealApi, AWatchOnTheFastLaneLosesNothingEither) {
+TEST_F(ClientOnRealApi, AWatchOnTheFastTransportMissesNoChangeOnAnUnreliableNetwork) {
   watchThroughABadNetwork(CallOptions::Lane::kFast);
 }
 
@@ -236,7 +236,7 @@ TEST_F(ClientOnRealApi, ANewServingCertificateOfTheSameCaIsAccepted) {
   cluster_.rotateServingCertificate();
   createPod("after");
   EXPECT_TRUE(watch.sees({"before", "after"}));
-  // A client of its own has new connections and sees the new certificate.
+  // A new client opens new connections, so it has to verify the new certificate.
   auto fresh = connect(adminConfig());
   for (const auto lane : {CallOptions::Lane::kDefault, CallOptions::Lane::kFast}) {
     CallOptions options;
@@ -269,7 +269,7 @@ TEST_F(ClientOnRealApi, ANewTokenFileIsReadWithoutARestart) {
   ASSERT_FALSE(refused.has_value());
   EXPECT_EQ(refused.error().code, base::Code::kUnauthorized);
 
-  // After a 401 the file is read again for the next request.
+  // After a 401, the client rereads the file for its next request.
   std::ofstream(file.path()) << cluster_.token(ns_, "robot") << "\n";
   std::string last;
   EXPECT_TRUE(waitFor(
@@ -280,7 +280,7 @@ TEST_F(ClientOnRealApi, ANewTokenFileIsReadWithoutARestart) {
       },
       15s))
       << last;
-  // And when it is 50 s old, without any refusal.
+  // The client also rereads the file after 50 seconds, even if no request was refused.
   std::ofstream(file.path()) << "rotten";
   EXPECT_TRUE(api->get(path("pods"), {}, {}).has_value()) << "still the token read before";
   clock_.advance(60s);

@@ -1,4 +1,4 @@
-// What a real kube-apiserver says, and keeps, when others write to the same objects.
+// Tests how the client behaves on a real kube-apiserver when other clients write the same objects.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -41,7 +41,7 @@ class ObjectsOfOthers : public ::testing::Test {
   std::unique_ptr<k8sclient::RestApiClient> api_;
 };
 
-TEST_F(ObjectsOfOthers, APatchForAnotherUidHasAnErrorOfItsOwn) {
+TEST_F(ObjectsOfOthers, APatchWithTheWrongUidIsReportedAsAUidMismatch) {
   const json meta = {{"name", "a"}, {"namespace", ns_}};
   create({{"apiVersion", "v1"},
           {"kind", "Pod"},

@@ -1,5 +1,6 @@
-// The ground that every other integration test stands on: the server is real, identities have the
-// rights that they should have and no others, outages end, and nothing is left behind.
+// Tests the control plane that all other integration tests use: the API server is real, identities
+// have exactly the intended permissions, the server can be restarted, and no process is left
+// behind.
 #include "testing/controlplane/control_plane.h"
 
 #include <gmock/gmock.h>
@@ -34,7 +35,8 @@ std::string textOf(const std::string& path) {
 
 bool processRuns(int pid) {
   const std::string stat = textOf("/proc/" + std::to_string(pid) + "/stat");
-  const std::size_t end = stat.rfind(')');  // "pid (name) state ..."; a zombie has ended
+  // The format is "pid (name) state ...". A zombie (state Z) counts as ended.
+  const std::size_t end = stat.rfind(')');
   return end != std::string::npos && end + 2 < stat.size() && stat[end + 2] != 'Z';
 }
 
@@ -45,14 +47,14 @@ class ControlPlaneFixture : public ::testing::Test {
   ControlPlane& cluster_ = ControlPlane::instance();
 };
 
-TEST_F(ControlPlaneFixture, ServerIsReadyAndSaysItsVersion) {
+TEST_F(ControlPlaneFixture, ServerIsReadyAndReportsTheRequestedVersion) {
   EXPECT_EQ(cluster_.kubectl({"get", "--raw", "/readyz"}).output, "ok");
-  const char* wanted = std::getenv("K8S");  // what `make it K8S=...` asks for
+  const char* wanted = std::getenv("K8S");  // `make it K8S=...` sets this variable.
   EXPECT_THAT(cluster_.kubectl({"get", "--raw", "/version"}).output,
               HasSubstr(R"("gitVersion": "v)" + std::string(wanted != nullptr ? wanted : "1.")));
 }
 
-TEST_F(ControlPlaneFixture, EachNamespaceIsFreshAndAPodCanBeMadeInIt) {
+TEST_F(ControlPlaneFixture, EachTestNamespaceIsNewAndAcceptsPods) {
   const std::string one = cluster_.namespaceForTest();
   const std::string two = cluster_.namespaceForTest();
   EXPECT_NE(one, two);
@@ -75,11 +77,11 @@ TEST_F(ControlPlaneFixture, NewNodeIsUsableWithoutControllers) {
 
 struct Right {
   const char* what;
-  std::vector<std::string> arguments;  // of `kubectl auth can-i`
+  std::vector<std::string> arguments;  // These follow `kubectl auth can-i`.
   bool allowed;
 };
 
-TEST_F(ControlPlaneFixture, SchedulerMayDoWhatItMustAndNothingElse) {
+TEST_F(ControlPlaneFixture, SchedulerHasOnlyThePermissionsThatItNeeds) {
   const std::string kubeconfig = cluster_.identity("stowage-scheduler");
   const Right table[] = {
       {"watch pods everywhere", {"watch", "pods", "-A"}, true},
@@ -128,7 +130,7 @@ TEST_F(ControlPlaneFixture, SchedulerMayDoWhatItMustAndNothingElse) {
   }
 }
 
-TEST_F(ControlPlaneFixture, RefusalsAreRealAndAppearInTheAuditLog) {
+TEST_F(ControlPlaneFixture, ForbiddenRequestsFailAndAppearInTheAuditLog) {
   const std::string ns = cluster_.namespaceForTest();
   const std::string kubeconfig = cluster_.identity("stowage-scheduler");
   EXPECT_EQ(cluster_.kubectlAs(kubeconfig, {"get", "pods", "-A"}).exit_code, 0);
@@ -137,13 +139,13 @@ TEST_F(ControlPlaneFixture, RefusalsAreRealAndAppearInTheAuditLog) {
   EXPECT_THAT(textOf(cluster_.auditLog()), HasSubstr("/api/v1/namespaces/" + ns + "/secrets"));
 }
 
-TEST_F(ControlPlaneFixture, OtherIdentitiesHaveNoRights) {
+TEST_F(ControlPlaneFixture, OtherIdentitiesHaveNoPermissions) {
   EXPECT_THAT(
       cluster_.kubectlAs(cluster_.identity("somebody"), {"get", "pods", "-n", "default"}).output,
       HasSubstr(R"(User "somebody" cannot list resource "pods")"));
 }
 
-TEST_F(ControlPlaneFixture, LeaseCanBeGrantedInANamespaceOfATest) {
+TEST_F(ControlPlaneFixture, LeasePermissionsCanBeGrantedInATestNamespace) {
   const std::string ns = cluster_.namespaceForTest();
   const std::string kubeconfig = cluster_.identity("stowage-scheduler");
   const std::vector<std::string> question = {"auth", "can-i", "create", "leases", "-n", ns};
@@ -182,7 +184,7 @@ TEST_F(ControlPlaneFixture, ServiceAccountTokensAreAccepted) {
               HasSubstr("system:serviceaccount:" + ns + ":probe"));
 }
 
-TEST_F(ControlPlaneFixture, OutageEndsWithTheSameData) {
+TEST_F(ControlPlaneFixture, ARestartedApiServerKeepsItsAddressAndData) {
   const std::string ns = cluster_.namespaceForTest();
   const std::string url = cluster_.url();
   cluster_.killApiServer();
@@ -193,7 +195,7 @@ TEST_F(ControlPlaneFixture, OutageEndsWithTheSameData) {
   EXPECT_EQ(found.output, "namespace/" + ns + "\n");
 }
 
-TEST_F(ControlPlaneFixture, AnEventThatAKilledServerLeftUnfinishedIsNotInTheAuditLog) {
+TEST_F(ControlPlaneFixture, ARestartRemovesAnIncompleteLineFromTheAuditLog) {
   cluster_.killApiServer();
   const std::string before = textOf(cluster_.auditLog());
   std::ofstream(cluster_.auditLog(), std::ios::app) << R"({"kind":"Event","unfinished)";
@@ -203,7 +205,7 @@ TEST_F(ControlPlaneFixture, AnEventThatAKilledServerLeftUnfinishedIsNotInTheAudi
   EXPECT_EQ(after.find(R"("unfinished)"), std::string::npos);
 }
 
-// The serial number of the certificate that the server shows.
+// Returns the serial number of the certificate that the server presents.
 std::string servedSerial(const std::string& url) {
   const std::string address = url.substr(std::string("https://").size());
   return runCommand({"bash", "-c",
@@ -212,7 +214,7 @@ std::string servedSerial(const std::string& url) {
       .output;
 }
 
-TEST_F(ControlPlaneFixture, ServingCertificateIsReplacedWhileItRuns) {
+TEST_F(ControlPlaneFixture, ServingCertificateIsRotatedWithoutARestart) {
   const std::string before = servedSerial(cluster_.url());
   ASSERT_THAT(before, StartsWith("serial="));
   cluster_.rotateServingCertificate();
@@ -220,7 +222,7 @@ TEST_F(ControlPlaneFixture, ServingCertificateIsReplacedWhileItRuns) {
   EXPECT_EQ(cluster_.kubectl({"get", "--raw", "/readyz"}).output, "ok");
 }
 
-// A test program that is killed cannot clean up: the script that watches it does.
+// A killed test program cannot clean up, so controlplane.sh watches it and stops the servers.
 TEST_F(ControlPlaneFixture, ServersEndWhenTheirOwnerIsKilled) {
   std::string dir = cluster_.logDir() + "/owner-XXXXXX";
   ASSERT_NE(mkdtemp(dir.data()), nullptr);

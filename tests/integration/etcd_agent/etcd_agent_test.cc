@@ -1,4 +1,4 @@
-// The agent beside real etcd members, and before the real API server's TokenReview.
+// Tests the agent with real etcd members, and its authentication with a real API server.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -23,7 +23,7 @@ using Names = std::vector<std::string>;
 class EtcdAgentIt : public ::testing::Test {
  protected:
   static std::string nameOf(int ordinal) { return EtcdShard::nameOf(ordinal); }
-  // All founders at once, as a group starts its pods.
+  // Starts the three initial members at the same time, as a StatefulGroup does.
   void found() {
     for (int i = 0; i < 3; ++i) shard_.startAgent(i);
     for (int i = 0; i < 3; ++i) shard_.startInit(i);
@@ -52,14 +52,14 @@ TEST_F(EtcdAgentIt, BootstrapsSwitchesOverAndScales) {
   const auto term = roleOf(first).value("term", 0);
   ASSERT_TRUE(shard_.put(0, "a", "1"));
 
-  // The hand-over, confirmed as the operator does: somebody else leads in a later term.
+  // Confirm the switchover as the operator does: another member must lead in a later term.
   EXPECT_THAT(shard_.ask(first, "pre-disruption", nameOf(first)), kDone);
   EXPECT_THAT(shard_.askUntilDone(first, "switchover", nameOf(first)), kDone);
   ASSERT_TRUE(waitFor([&] { return shard_.leader() >= 0 && shard_.leader() != first; }, kPatience));
   EXPECT_GT(roleOf(shard_.awaitLeader()).value("term", 0), term);
   EXPECT_THAT(shard_.ask(first, "switchover", nameOf(first)), kDone) << "it is done";
 
-  // A fourth one comes: a learner first. Its init step is run twice, as after a crash of its node.
+  // A fourth member joins as a learner. Its init step runs twice, as it would after a node crash.
   shard_.startAgent(3);
   for (int i = 0; i < 2; ++i) {
     shard_.startInit(3);
@@ -71,11 +71,11 @@ TEST_F(EtcdAgentIt, BootstrapsSwitchesOverAndScales) {
   ASSERT_THAT(shard_.askUntilDone(3, "join", nameOf(3)), kDone);
   EXPECT_THAT(shard_.memberNames(0), UnorderedElementsAre("db-0-0", "db-0-1", "db-0-2", "db-0-3"));
   EXPECT_TRUE(waitFor([&] { return shard_.getLocal(3, "a") == "1"; }, kPatience));
-  shard_.startAgent(3);  // a new process, the same answers
+  shard_.startAgent(3);  // A restarted agent must give the same answers.
   EXPECT_THAT(shard_.askUntilDone(3, "join", nameOf(3)), kDone);
   EXPECT_TRUE(waitFor([&] { return roleOf(3).value("role", "") == "follower"; }, kPatience));
 
-  // It dies, and a peer speaks for it.
+  // The fourth member crashes, so another member's agent has to remove it from the cluster.
   shard_.killEtcd(3);
   shard_.killAgent(3);
   EXPECT_THAT(shard_.askUntilDone(0, "leave", nameOf(3)), kDone);
@@ -91,17 +91,18 @@ TEST_F(EtcdAgentIt, AfterALostVolumeANewMemberJoins) {
   ASSERT_TRUE(shard_.put(0, "a", "1"));
   ASSERT_TRUE(waitFor([&] { return shard_.getLocal(2, "a") == "1"; }, kPatience));
   shard_.killEtcd(0);
-  // One is down: nobody else may go, and nobody may leave but it.
+  // While member 0 is down, the agents refuse to disrupt or remove any other member.
   EXPECT_EQ(shard_.ask(1, "pre-disruption", nameOf(1)).status, 409);
   EXPECT_THAT(shard_.ask(1, "pre-disruption", nameOf(0)), kDone);
   EXPECT_EQ(shard_.ask(1, "leave", nameOf(2)).status, 409);
 
-  // It comes back with its volume, and with nobody else up.
+  // A member that still has its volume passes its init step even if all other members are down.
   shard_.killEtcd(1);
   shard_.killEtcd(2);
   shard_.startInit(0);
   ASSERT_EQ(shard_.awaitInit(0), 0) << shard_.initLog(0);
-  // Without its volume it founds nothing while others have theirs, even though they are down.
+  // A member that lost its volume must not bootstrap a new cluster while other members have data,
+  // even if they are down.
   shard_.loseVolume(0);
   shard_.startInit(0, {"--patience-seconds=2"});
   EXPECT_EQ(shard_.awaitInit(0), 1);
@@ -112,7 +113,7 @@ TEST_F(EtcdAgentIt, AfterALostVolumeANewMemberJoins) {
   EXPECT_EQ(shard_.awaitInit(0), 1);
   EXPECT_EQ(shard_.config(0), "");
 
-  shard_.startInit(0);  // it waits for the others
+  shard_.startInit(0);  // The init step waits for the other members.
   shard_.startAgent(2);
   shard_.startEtcd(1);
   shard_.startEtcd(2);
@@ -150,7 +151,8 @@ TEST_F(EtcdAgentIt, AuthenticatesToEtcdAsAUser) {
   const Names backup = {"backup", "--group=db", "--backup-dir=" + shard_.pathOf(0, "data")};
   const CommandResult saved = shard_.run(0, backup);
   EXPECT_EQ(saved.exit_code, 0) << saved.output;
-  // A learner lets nobody log in, and is promoted by the leader only, whoever that is.
+  // A learner accepts no logins, and only the leader can promote it. Make sure that the leader is
+  // not the first member, so that the agent has to find it.
   if (shard_.awaitLeader() == 0) {
     EXPECT_THAT(shard_.askUntilDone(0, "switchover", nameOf(0)), kDone);
   }
@@ -160,7 +162,7 @@ TEST_F(EtcdAgentIt, AuthenticatesToEtcdAsAUser) {
   std::remove(password.c_str());
 }
 
-TEST_F(EtcdAgentIt, SaysWhichKeyUsageEtcdsCertificateLacks) {
+TEST_F(EtcdAgentIt, ReportsAKeyUsageThatIsMissingFromTheEtcdCertificate) {
   shard_.speakAs({"--initial-size=1"});
   shard_.speakTls();
   shard_.startMember(0);
@@ -180,7 +182,7 @@ TEST_F(EtcdAgentIt, TheClusterIsBootstrappedOnceAllInitialMembersAnswer) {
   shard_.startInit(0, {"--patience-seconds=2"});
   EXPECT_EQ(shard_.awaitInit(0), 1);
   EXPECT_THAT(shard_.initLog(0), HasSubstr("to hear from db-0-2"));
-  // A third one, of another group at the same addresses, is not it.
+  // No etcd configuration is written while the third member is missing.
   EXPECT_EQ(shard_.config(0), "");
 }
 
@@ -209,7 +211,7 @@ class EtcdAgentAccessIt : public ::testing::Test {
   const std::string ns_ = cluster_.namespaceForTest();
 };
 
-TEST_F(EtcdAgentAccessIt, WhatEveryServiceAccountMayDoIsEnough) {
+TEST_F(EtcdAgentAccessIt, DefaultServiceAccountPermissionsSufficeToVerifyTokens) {
   const CommandResult bound =
       cluster_.kubectl({"create", "clusterrolebinding", "key-reader", "--user=key-reader",
                         "--clusterrole=system:service-account-issuer-discovery"});
@@ -217,7 +219,7 @@ TEST_F(EtcdAgentAccessIt, WhatEveryServiceAccountMayDoIsEnough) {
   expectOnlyTheOperatorIsAuthorized(cluster_.identity("key-reader"));
 }
 
-TEST_F(EtcdAgentAccessIt, AUserWhoCannotReadTheKeysAsksForTokenReviews) {
+TEST_F(EtcdAgentAccessIt, TokenReviewsAreUsedIfTheSigningKeysAreUnreadable) {
   ASSERT_EQ(cluster_.kubectlWithInput({"apply", "-f", "-"}, kReviewer).exit_code, 0);
   expectOnlyTheOperatorIsAuthorized(cluster_.identity("etcd-agent"));
 }
@@ -228,7 +230,7 @@ void EtcdAgentAccessIt::expectOnlyTheOperatorIsAuthorized(const std::string& kub
   EtcdShard shard(ns_, {"--operator-account=" + ns_ + ":operator", "--kubeconfig=" + kubeconfig});
   shard.startAgent(0);
   const std::string right = token("operator", "stowage-hooks." + ns_);
-  // No etcd runs: who is let in hears about that.
+  // No etcd is running, so an authorized caller gets a 503.
   ASSERT_TRUE(waitFor([&] { return shard.role(0, right).status == 503; }, kPatience))
       << shard.role(0, right);
   EXPECT_THAT(shard.role(0, right).body, HasSubstr("cannot connect"));

@@ -44,7 +44,7 @@ EtcdShard::EtcdShard(std::string ns, std::vector<std::string> access)
   std::string name = (fs::temp_directory_path() / "etcd_agent_it_XXXXXX").string();
   dir_ = ::mkdtemp(name.data());
   static int shards = 0;
-  // Of this process, so that others run beside it.
+  // The addresses depend on the process ID, so that several test programs can run in parallel.
   network_ =
       fmt::format("127.{}.{}.", 100 + ::getpid() / 250 % 150, 1 + (::getpid() + ++shards) % 250);
 }
@@ -104,7 +104,7 @@ void EtcdShard::startAgent(int ordinal) {
                                    "-v1"};
   for (const auto& flags : {commonFlags(ordinal), access_})
     argv.insert(argv.end(), flags.begin(), flags.end());
-  at(ordinal).agent.reset();  // its port is free
+  at(ordinal).agent.reset();  // Stop the old agent first to free its port.
   at(ordinal).agent = std::make_unique<ChildProcess>(argv, pathOf(ordinal, "agent.log"),
                                                      std::vector{"POD_NAMESPACE=" + ns_});
 }

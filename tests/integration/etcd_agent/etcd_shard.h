@@ -1,6 +1,6 @@
-// EtcdShard: members of one shard as a pod would run them: real etcd and the agent beside it, each
-// member on a loopback address of its own, its volume a folder. Ends with its processes and
-// folders. Not thread safe.
+// EtcdShard runs the members of one shard as their pods would: each has a real etcd, an agent, its
+// own loopback address, and a directory as its volume. The destructor stops the processes and,
+// unless the test failed, deletes the directories. Not thread safe.
 #pragma once
 
 #include <filesystem>
@@ -18,28 +18,29 @@ class EtcdShard {
  public:
   using Json = nlohmann::json;
   struct Answer {
-    int status = 0;  // 0: none
+    int status = 0;  // The status is 0 if there was no response.
     std::string body;
     friend std::ostream& operator<<(std::ostream& out, const Answer& answer) {
       return out << answer.status << ' ' << answer.body;
     }
   };
 
-  // `access`: flags that say who may ask; `ns`: the pods' namespace.
+  // `ns` is the pods' namespace. `access` holds the flags that decide who may call the agents.
   EtcdShard(std::string ns, std::vector<std::string> access);
   ~EtcdShard();
 
   static std::string nameOf(int ordinal) { return "db-0-" + std::to_string(ordinal); }
 
-  // More flags, for agents and their init steps alike.
+  // Sets additional flags for the agents and their init steps.
   void speakAs(std::vector<std::string> flags) { etcd_flags_ = std::move(flags); }
-  // From now on etcds speak TLS and want clients' certificates; their own is for servers only.
+  // Makes members that start later use TLS and require client certificates. Their own certificate
+  // lacks the key usage for client authentication.
   void speakTls();
-  // The agent, then its init step beside it.
+  // Starts the member's agent, or restarts it if it is running.
   void startAgent(int ordinal);
   void startInit(int ordinal, const std::vector<std::string>& more = {});
   [[nodiscard]] std::string agentLog(int ordinal) { return at(ordinal).agent->log(); }
-  // Exit code of the init step, and what it wrote.
+  // Waits for the init step and returns its exit code, or -1 after a timeout.
   int awaitInit(int ordinal);
   [[nodiscard]] std::string initLog(int ordinal) { return at(ordinal).init->log(); }
   [[nodiscard]] std::string config(int ordinal);
@@ -47,27 +48,27 @@ class EtcdShard {
   void killEtcd(int ordinal);
   void killAgent(int ordinal) { at(ordinal).agent.reset(); }
   void loseVolume(int ordinal);
-  // "data" is the data directory.
+  // Returns the path of one of the member's files. The file "data" is its data directory.
   [[nodiscard]] std::string pathOf(int ordinal, const std::string& file) const;
   // Runs a subcommand of the agent with the flags of this member.
   CommandResult run(int ordinal, const std::vector<std::string>& words) const;
-  // Agent, init, etcd; init must end well.
+  // Starts the agent, runs the init step, which must succeed, and then starts etcd.
   void startMember(int ordinal);
 
-  // `token` as the operator would show it.
+  // Calls the hook `verb` for `pod` on the agent of member `ordinal`, with `token` as bearer token.
   Answer ask(int ordinal, const std::string& verb, const std::string& pod,
              const std::string& token = "any");
   Answer role(int ordinal, const std::string& token = "any");
-  // Asks until 200; the last answer.
+  // Repeats the call until it returns 200 or a timeout expires, and returns the last response.
   Answer askUntilDone(int ordinal, const std::string& verb, const std::string& pod);
-  // The ordinal whose agent says that it leads; -1 when none or two do.
+  // Returns the ordinal of the leader, or -1 unless exactly one agent reports that role.
   int leader();
   int awaitLeader();
 
-  // etcd itself, at its gateway; null when it does not answer with 200.
+  // Calls etcd's JSON gateway directly. Returns null unless the response has status 200.
   Json etcd(int ordinal, const std::string& path, const Json& body);
   bool put(int ordinal, const std::string& key, const std::string& value);
-  // Through the member's own log, without asking the leader.
+  // Reads the key from the member's own data, without asking the leader.
   std::string getLocal(int ordinal, const std::string& key);
   std::vector<std::string> memberNames(int ordinal);
 
@@ -89,7 +90,7 @@ class EtcdShard {
   std::vector<std::string> init_flags_;
   std::string scheme_ = "http";
   std::filesystem::path dir_;
-  std::string network_;  // "127.a.b."
+  std::string network_;  // The prefix of the members' addresses, such as "127.100.1.".
   std::map<int, One> members_;
 };
 

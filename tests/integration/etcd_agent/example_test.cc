@@ -1,4 +1,5 @@
-// examples/etcd and examples/etcd-tls as the real API server takes them: with our definition, in a
+// Checks that a real API server accepts examples/etcd and examples/etcd-tls without a warning, in a
+// namespace that enforces the restricted Pod Security Standard.
 // namespace that enforces the restricted Pod Security Standard, without a warning.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -21,11 +22,11 @@ using namespace std::chrono_literals;
 
 class EtcdExampleIt : public ::testing::Test {
  protected:
-  // `how`: -f for a file, -k for a folder with a kustomization.
+  // Pass "-f" as `how` for a file, or "-k" for a directory with a kustomization.
   CommandResult apply(const std::string& path, const std::string& how = "-f") {
     return cluster_.kubectl({"apply", "--warnings-as-errors", how, sourcePath("") + path});
   }
-  // A pod of the group's template, as the API server takes it.
+  // Checks that the API server admits a pod that is built from the group's template.
   void createPod() {
     const CommandResult read = cluster_.kubectl({"get", "sfg", "etcd", "-n", "etcd", "-o", "json"});
     const Json spec = Json::parse(read.output)["spec"];
@@ -47,7 +48,7 @@ class EtcdExampleIt : public ::testing::Test {
 TEST_F(EtcdExampleIt, IsAcceptedWithoutAWarning) {
   const CommandResult defined = apply("lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml");
   ASSERT_EQ(defined.exit_code, 0) << defined.output;
-  // kubectl get is an error of its own until the definition is served.
+  // `kubectl get` fails until the API server serves the new CustomResourceDefinition.
   ASSERT_TRUE(waitFor([&] { return cluster_.kubectl({"get", "sfg", "-A"}).exit_code == 0; }, 60s));
   ASSERT_EQ(cluster_.kubectl({"create", "namespace", "etcd"}).exit_code, 0);
   ASSERT_EQ(
@@ -70,7 +71,7 @@ TEST_F(EtcdExampleIt, IsAcceptedWithoutAWarning) {
         {"apply", "--warnings-as-errors", "--dry-run=server", "-n", "etcd", how, sourcePath(path)});
     EXPECT_EQ(job.exit_code, 0) << job.output;
   }
-  // The agent's account may do what it is for, and nothing else.
+  // The agent's service account may read the token signing keys, but has no other permissions.
   const auto can = [&](const char* verb, const char* what) {
     return cluster_
         .kubectl(
@@ -92,7 +93,7 @@ std::set<std::string> allOf(const std::string& text, const char* pattern) {
   return found;
 }
 
-TEST(EtcdTlsExample, BothWaysToACertificateGiveItTheSameNames) {
+TEST(EtcdTlsExample, TheScriptAndTheCertificateManifestHaveTheSameDnsNames) {
   namespace fs = std::filesystem;
   std::string folder = (fs::temp_directory_path() / "etcd_certificates_XXXXXX").string();
   ASSERT_NE(::mkdtemp(folder.data()), nullptr);

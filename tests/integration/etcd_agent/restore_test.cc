@@ -1,4 +1,4 @@
-// Backups and restores with the files of a real etcd.
+// Tests backups and restores with the files of a real etcd.
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -30,7 +30,7 @@ std::uint64_t headerOf(EtcdShard& shard, int ordinal, const char* field) {
       shard.etcd(ordinal, "/v3/kv/range", {{"key", "YQ=="}})["header"].value(field, ""));
 }
 
-// The original has one member, which has the key "a".
+// Each test starts with an original cluster of one member, which stores the key "a".
 class EtcdRestoreIt : public ::testing::Test {
  protected:
   void SetUp() override {
@@ -86,7 +86,7 @@ TEST_F(EtcdRestoreIt, ACopyBecomesANewClusterAndSurvivesALostQuorum) {
   const std::uint64_t cluster = headerOf(copy_, 0, "cluster_id");
   EXPECT_NE(cluster, headerOf(original_, 0, "cluster_id"));
 
-  // A volume of an earlier version has no record of its owner.
+  // Volumes that an earlier version of the agent wrote have no owner file.
   copyVolume(1);
   ASSERT_TRUE(fs::remove(dataOf(copy_, 1) / "member/stowage-owner"));
   start(copy_, 1);
@@ -131,7 +131,7 @@ TEST_F(EtcdRestoreIt, ARestoreFreesTheSpaceOfOldRevisions) {
   EXPECT_EQ(copy_.getLocal(0, "b"), std::string(3000, 'x'));
 }
 
-TEST_F(EtcdRestoreIt, ATransactionInTheLogKeepsItsOutcome) {
+TEST_F(EtcdRestoreIt, ATransactionReplayedFromTheLogHasItsOriginalResult) {
   ASSERT_EQ(backUp().exit_code, 0);
   ASSERT_TRUE(original_.put(0, "a", "2"));
   Json transaction;
@@ -186,8 +186,9 @@ TEST_F(EtcdRestoreIt, OnlyCompleteDumpsAreKeptAndRestored) {
   EXPECT_GT(headerOf(copy_, 0, "revision"), kRevisionBump);
 }
 
-TEST_F(EtcdRestoreIt, TheLastDumpOfARecreatedDatabaseIsKept) {
-  // These values fill several pages, and the new database gets the higher revision.
+TEST_F(EtcdRestoreIt, TheLastDumpFromBeforeTheDatabaseWasRecreatedIsKept) {
+  // These values fill several pages, and give the recreated database a higher revision than the old
+  // one.
   const auto write_and_back_up = [&] {
     for (int i = 0; i < 20; ++i) ASSERT_TRUE(original_.put(0, "b", std::string(1000, 'x')));
     ASSERT_EQ(backUp().exit_code, 0);
@@ -208,7 +209,7 @@ TEST_F(EtcdRestoreIt, TheLastDumpOfARecreatedDatabaseIsKept) {
   EXPECT_EQ(listFolder(backups_, ".keep")->size(), 1U);
 }
 
-TEST_F(EtcdRestoreIt, AFailedShardDoesNotLetTheOthersFillTheClaim) {
+TEST_F(EtcdRestoreIt, PartialBackupsDoNotFillTheVolumeWhileOneShardFails) {
   std::string snapshot;
   ASSERT_TRUE(readInto(dumps().front(), snapshot).ok());
   fs::remove(dumps().front());
@@ -256,7 +257,7 @@ TEST_F(EtcdRestoreIt, DamagedFilesAreRefusedButATornWriteIsNot) {
   }
 }
 
-TEST_F(EtcdRestoreIt, AFullVolumeIsSeededInPlaceAndReported) {
+TEST_F(EtcdRestoreIt, AFullVolumeIsRestoredWithoutACopyAndReportedAsFull) {
   ASSERT_EQ(backUp().exit_code, 0);
   copyVolume(0);
   const Path data = dataOf(copy_, 0);
@@ -267,14 +268,14 @@ TEST_F(EtcdRestoreIt, AFullVolumeIsSeededInPlaceAndReported) {
   EXPECT_THAT(Advisor("db-0-0", {"drill", ""}, full, {}, clock).problem({}),
               ::testing::MatchesRegex("problem: the volume is full.* delete-old-data"));
 
-  // As after a crash before the last rename.
+  // Simulate a crash before the last rename.
   fs::rename(data / "member", data / "member.seeding");
   EXPECT_EQ(full.read()->state, DataDirState::kMember);
   startCopy(0);
   EXPECT_EQ(copy_.getLocal(0, "a"), "1");
 }
 
-TEST_F(EtcdRestoreIt, TheQuotaAlarmIsAnOutageThatLetsRolloutsPass) {
+TEST_F(EtcdRestoreIt, TheQuotaAlarmIsReportedAsAnOutageButDoesNotBlockRollouts) {
   EXPECT_THAT(original_.ask(0, "post-restart", "db-0-0").body, ::testing::Not(HasSubstr("outage")));
   ASSERT_TRUE(eventually([&] { return !original_.put(0, "b", std::string(600000, 'x')); }));
   const EtcdShard::Answer answer = original_.askUntilDone(0, "post-restart", "db-0-0");

@@ -1,5 +1,5 @@
-// Real etcd members that are gone without having left: the others' quorum still counts them until a
-// peer has spoken for them.
+// Tests etcd members that disappear without leaving the cluster. They count toward the quorum until
+// another member's agent removes them.
 #include <gmock/gmock.h>
 
 #include "integration/etcd_group/etcd_group_world.h"
@@ -18,8 +18,8 @@ class EtcdAbsenceIt : public EtcdGroupWorld {
   }
 };
 
-// Five voters, three of them there: before they have left, the loss of one more is that of the
-// shard.
+// After hibernation only three of five voters run. Until the other two are removed from the
+// cluster, one more failure would cost the shard its quorum.
 TEST_F(EtcdAbsenceIt, AMemberRemovedDuringHibernationLeavesTheCluster) {
   applyExample(1);
   awaitAll(1);
@@ -49,7 +49,7 @@ TEST_F(EtcdAbsenceIt, AMemberThatLostItsVolumeJoinsWithANewOne) {
   lost_volumes_.insert(before);
   const std::string volume =
       getObject(cluster_, {"pvc", claim, "-n", ns_})["spec"].value("volumeName", "");
-  // Somebody gives the volume up, and then its member falls.
+  // A user deletes the volume, and then the member's pod is deleted too.
   ASSERT_EQ(cluster_.kubectl({"delete", "pv", volume, "--wait=false"}).exit_code, 0);
   const std::string pod = uids(kGroup).at("etcd-0-1");
   ASSERT_EQ(cluster_.kubectl({"delete", "pod", "etcd-0-1", "-n", ns_, "--wait=false"}).exit_code,

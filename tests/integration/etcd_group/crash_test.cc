@@ -1,7 +1,7 @@
-// Operators die while they ask real etcd members to join, to leave and to hand over; agents die
-// once etcd has done it and before they say so. Whoever comes next asks the same again: nobody
-// joins or leaves twice, by etcd's own list, where no id is given twice, and no acknowledged write
-// is lost.
+// Crashes the operator while it asks real etcd members to join, leave or switch over, and crashes
+// agents after etcd has made a change but before they reply. The restarted operator repeats the
+// request. No acknowledged write may be lost, and no member may join or leave twice. Because etcd
+// never reuses a member ID, its member list would reveal a second join.
 #include <gmock/gmock.h>
 
 #include <regex>
@@ -21,14 +21,17 @@ using ::testing::Not;
 using ::testing::SizeIs;
 using namespace std::chrono_literals;
 
-// Nobody dies who serves; a leader that goes has handed over.
+// The longest allowed pause in writes. It is short because etcd itself never crashes here, and a
+// leader switches over before it stops.
 constexpr auto kLongestGap = 10s;
 
 class EtcdCrashIt : public EtcdGroupWorld {
  protected:
-  // Agents that also tell what they were asked.
+  // Creates the group with agents that log every request, waits until it is ready, and starts
+  // writing.
   void formed(Changes changes) {
-    changes.emplace_back("periodSeconds: 5}", "periodSeconds: 1}");  // of the role probe
+    // Probe the members' roles more often.
+    changes.emplace_back("periodSeconds: 5}", "periodSeconds: 1}");
     changes.emplace_back("- --listen=$(POD_IP):7070", "- --v=1\n        - --listen=$(POD_IP):7070");
     applyExample(1, changes);
     awaitAll(1);
@@ -38,7 +41,8 @@ class EtcdCrashIt : public EtcdGroupWorld {
     startWriters(1);
   }
 
-  // The operator ends, `change` comes about, and another one dies at that point.
+  // Stops the operator, calls `change`, and then runs a new operator until it crashes at
+  // `failpoint`.
   template <typename Change>
   void dieAt(const std::string& failpoint, const Change& change) {
     if (stuck_) return;
@@ -61,7 +65,8 @@ class EtcdCrashIt : public EtcdGroupWorld {
     remember();
   }
 
-  // Who is in the cluster now. A member that is in has the id with which it was first seen.
+  // Records the current members, and checks that each still has the ID with which it was first
+  // seen.
   void remember() {
     seen_ = members(0);
     for (const auto& [pod, member] : seen_) {
@@ -79,7 +84,7 @@ class EtcdCrashIt : public EtcdGroupWorld {
         .value("stowage.dev/" + key, "");
   }
 
-  // With which operation ids members were asked that, by its agents' logs.
+  // Returns the operation IDs of all `verb` requests for `pod` in the agents' logs.
   std::set<std::string> askedOf(const std::string& pod, const std::string& verb) {
     const std::regex line("asked verb=\"" + verb + "\" pod=\"" + pod + "\" operation=\"([^\"]*)\"");
     std::set<std::string> ids;
@@ -90,7 +95,7 @@ class EtcdCrashIt : public EtcdGroupWorld {
     }
     return ids;
   }
-  // How often agents have written that.
+  // Counts the occurrences of `words` in the agents' logs.
   int countInLogs(const std::string& words) {
     int count = 0;
     for (const auto& [name, member] : ids_) {
@@ -100,8 +105,8 @@ class EtcdCrashIt : public EtcdGroupWorld {
     }
     return count;
   }
-  // How often the pod's member was "added" to the cluster or "removed" from it, by the log of a
-  // founder's etcd.
+  // Counts how often the etcd log of the first member says that the pod's member was "added" or
+  // "removed".
   int countChanges(const std::string& what, const std::string& pod) {
     std::istringstream lines(nodes().log(ns_, "etcd-0-0", "etcd"));
     int count = 0;
@@ -113,23 +118,23 @@ class EtcdCrashIt : public EtcdGroupWorld {
     return count;
   }
 
-  bool stuck_ = false;  // something that was waited for has not come
+  bool stuck_ = false;  // Set when a wait has timed out, so that later steps are skipped.
   std::map<std::string, EtcdClient::Member> seen_;
-  std::map<std::string, std::string> ids_;  // in etcd, by pod
+  std::map<std::string, std::string> ids_;  // Maps pod names to etcd member IDs.
 };
 
 TEST_F(EtcdCrashIt, ANewOperatorRepeatsTheRequestsOfACrashedOne) {
   formed({});
   const std::size_t mark = auditMark(cluster_);
 
-  // It was asked, and nothing is written down yet.
+  // Crash after the join request was sent, before anything is recorded.
   dieAt("after:ask/join/etcd-0-3:1", [&] { setReplicas(5); });
   EXPECT_EQ(annotation("etcd-0-3", "joined"), "");
-  // It is in, and that is not written down.
+  // Crash after the member has joined, before the pod's annotation records that.
   dieAt("after:done/join/etcd-0-3:1");
   EXPECT_TRUE(votes("etcd-0-3"));
   EXPECT_EQ(annotation("etcd-0-3", "joined"), "");
-  // It is written down, and the next one has not been made.
+  // Crash after the join is recorded, before the next pod is created.
   dieAt("before:create/pods/etcd-0-4:1");
   EXPECT_EQ(annotation("etcd-0-3", "joined"), "true");
   EXPECT_THAT(seen_, SizeIs(4));
@@ -139,17 +144,17 @@ TEST_F(EtcdCrashIt, ANewOperatorRepeatsTheRequestsOfACrashedOne) {
   EXPECT_THAT(removals(mark), IsEmpty());
   endPhase("operators die at joins", kLongestGap);
 
-  // It is written down that it shall leave, and nobody was asked.
+  // Crash after the leave operation is recorded, before the request is sent.
   dieAt("before:ask/leave/etcd-0-4:1", [&] { setReplicas(3); });
   const std::string record = annotation("etcd-0-4", "operation");
   EXPECT_NE(record, "");
   EXPECT_TRUE(votes("etcd-0-4"));
-  // It has left, and its pod lives.
+  // Crash after the member has left the cluster, while its pod still exists.
   dieAt("after:done/leave/etcd-0-4:1");
   EXPECT_EQ(annotation("etcd-0-4", "operation"), record);
   EXPECT_THAT(seen_, Not(Contains(Key("etcd-0-4"))));
   EXPECT_THAT(removals(mark), IsEmpty());
-  // It is gone, and it is the next one's turn.
+  // Crash after that pod is removed, before the next member is asked to leave.
   dieAt("before:ask/leave/etcd-0-3:1");
   EXPECT_THAT(removals(mark), ElementsAre("etcd-0-4"));
   EXPECT_TRUE(votes("etcd-0-3"));
@@ -167,17 +172,17 @@ TEST_F(EtcdCrashIt, ANewOperatorRepeatsTheRequestsOfACrashedOne) {
 
   const std::string first = leader(0);
   const std::string uid = uids(kGroup).at(first);
-  // It is written down that the leader shall go, and nobody was asked.
+  // Crash after the leader's replacement is recorded, before the switchover is requested.
   dieAt("before:ask/switchover/" + first + ":1",
         [&] { EXPECT_EQ(stowage({"replace", first}).exit_code, 0); });
   const std::string asked = annotation(first, "operation");
   EXPECT_NE(asked, "");
   EXPECT_EQ(countInLogs("handing the leadership over"), 0);
-  // Somebody else leads, and nobody has heard of it.
+  // Crash after the switchover, before the operator has seen the new leader.
   dieAt("after:ask/switchover/" + first + ":1");
   EXPECT_EQ(annotation(first, "operation"), asked);
   EXPECT_NE(leader(0), first);
-  // That is known, and it still runs.
+  // Crash after the operator has seen the new leader, before it evicts the old one.
   dieAt("before:evict/pods/" + first + ":1");
   EXPECT_EQ(annotation(first, "operation"), asked);
   EXPECT_EQ(uids(kGroup).at(first), uid);
@@ -191,7 +196,7 @@ TEST_F(EtcdCrashIt, ANewOperatorRepeatsTheRequestsOfACrashedOne) {
   if (HasFailure()) std::printf("%s\n", logs().c_str());
 }
 
-// Where agents die once, each.
+// Changes the example so that each agent crashes once at each of these failpoints.
 const std::vector<std::pair<std::string, std::string>> kDyingAgents = {
     {"env: &env\n",
      "env: &env\n"
@@ -223,7 +228,8 @@ TEST_F(EtcdCrashIt, RequestsToCrashedAgentsAreRepeated) {
   EXPECT_THAT(voters(0), ElementsAre("etcd-0-0", "etcd-0-1", "etcd-0-2")) << logs();
   remember();
   EXPECT_GE(countInLogs("dying at a failpoint after=\"remove\""), 2);
-  // Whoever was added twice, since nobody had noted the first time, was removed as often.
+  // If an agent crashed before recording that it added a member, the member is added again. It must
+  // then be removed as often as it was added.
   for (const std::string pod : {"etcd-0-3", "etcd-0-4"}) {
     EXPECT_LE(countChanges("added", pod), 2) << pod;
     EXPECT_TRUE(

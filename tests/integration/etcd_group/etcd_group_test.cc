@@ -1,6 +1,6 @@
-// A client writes throughout everything that is done to a group of real etcd members:
-// examples/etcd, under the real operator. No acknowledged write is lost, and how long nobody could
-// write is told, phase by phase. STOWAGE_ETCD_SHARDS: how many shards of three (default 1).
+// Updates, scales and disrupts examples/etcd under the real operator while a client keeps writing.
+// No acknowledged write may be lost. The test prints the longest pause in writes for each phase.
+// STOWAGE_ETCD_SHARDS sets the number of shards, each with three members (default 1).
 #include <gmock/gmock.h>
 
 #include <cstdlib>
@@ -15,8 +15,8 @@ using ::testing::IsEmpty;
 using ::testing::SizeIs;
 using namespace std::chrono_literals;
 
-// A member that is asked to go hands the leadership over first; one that is lost is missed after an
-// election timeout (1 s).
+// The longest allowed pauses in writes. In a planned disruption the leader switches over first. A
+// lost leader is only noticed after the election timeout of one second.
 constexpr auto kPlanned = 5s;
 constexpr auto kLost = 10s;
 
@@ -29,7 +29,7 @@ class EtcdGroupIt : public EtcdGroupWorld {
  protected:
   const int shards_ = shardsWanted();
 
-  // Another image: the living pods' containers are started anew.
+  // Changes the image, which restarts the containers without replacing the pods.
   void updateInPlace() {
     const auto before = uids(kGroup);
     const char* path = "/spec/template/spec/containers/0/image";
@@ -56,7 +56,8 @@ class EtcdGroupIt : public EtcdGroupWorld {
     awaitRest(kGroup);
   }
 
-  // The node is off, and its owner says so (docs/guides/statefulgroup-volumes.md, Lost nodes).
+  // Shuts down the member's node and taints it as out of service, as an administrator would (see
+  // "Lost nodes" in docs/guides/statefulgroup-volumes.md).
   void loseTheNodeOf(const std::string& member) {
     const std::string node = nodeOf(member);
     const std::string before = uids(kGroup).at(member);

@@ -24,7 +24,8 @@ constexpr const char* kControllers =
     "taint-eviction-controller,serviceaccount-controller,"
     "root-ca-certificate-publisher-controller";
 
-// Less than the default of 50 s, but not less than a busy machine may keep a living node waiting.
+// This is shorter than the default of 50 s, but long enough that a healthy node on a busy machine
+// is not marked as lost.
 constexpr const char* kGrace = "--node-monitor-grace-period=30s";
 
 struct Programs {
@@ -36,7 +37,8 @@ Programs& running() {
   return programs;
 }
 
-// Of the example: etcd's own image, and ours. A tag more is the same program, for an update.
+// Maps the example's images to local programs. The suffix "-next" names a second image with the
+// same programs, so that tests can update to it.
 StandIn::Images images() {
   static const std::regex pattern("image: (\\S+)");
   const std::string text = textOf(kExample + "group.yaml");
@@ -50,7 +52,7 @@ StandIn::Images images() {
              : std::vector{builtPath("cmd/etcd-agent/stowage-etcd-agent"),
                            builtPath("cmd/agent/stowage-agent")};
   }
-  // Of examples/primary-replica: the machine's own.
+  // examples/primary-replica runs with this machine's Python.
   images["docker.io/library/python:3.13-slim"] =
       images["docker.io/library/python:3.13-slim-next"] = {"/usr/bin/python3"};
   return images;

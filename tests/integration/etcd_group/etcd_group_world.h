@@ -1,7 +1,7 @@
-// EtcdGroupWorld: an OperatorWorld whose pods run: nodes are a stand-in's
-// (tests/controlplane/standin), in three zones; the group is that of examples/etcd, with real etcds
-// and their agents; the operator shows the agents tokens of its service account; and nodes that
-// fall silent are found out by the real node lifecycle controller.
+// EtcdGroupWorld is an OperatorWorld whose pods really run, on stand-in nodes in three zones
+// (tests/controlplane/standin). The group is examples/etcd, with real etcd members and agents. The
+// operator authenticates to the agents with tokens of its service account. The real node lifecycle
+// controller detects nodes that stop reporting.
 #pragma once
 
 #include <map>
@@ -23,49 +23,51 @@ class EtcdGroupWorld : public OperatorWorld {
   static void TearDownTestSuite();
   void SetUp() override;
 
-  // The example's objects in the test's namespace, with that many shards. The group's name is
-  // kGroup. `changes`: what else of the group's text becomes what.
+  // applyExample() creates the example in the test's namespace, as a group named kGroup with
+  // `shards` shards. `changes` lists further text replacements in the group's manifest, as (from,
+  // to) pairs.
   using Changes = std::vector<std::pair<std::string, std::string>>;
   void applyExample(int shards, const Changes& changes = {});
-  // Manifests of objects in namespace "etcd", in the test's own.
+  // Applies manifests that are written for the namespace "etcd" to the test's namespace instead.
   void applyManifests(std::string manifests, const Changes& changes);
   static constexpr const char* kGroup = "etcd";
-  // One that may ask the agents.
+  // Starts an operator that has a service account for calling the agents' hooks.
   static std::unique_ptr<OperatorProcess> startHookedOperator(
       const std::vector<std::string>& environment = {});
-  // Waits until all is done, for as long as that many shards may take one after another.
+  // Waits until the group is ready and idle. The timeout grows with the number of shards.
   void awaitAll(int shards);
-  // `patch`: RFC 6902.
+  // Applies a JSON Patch (RFC 6902) to the group.
   void patchGroup(const Json& patch);
-  // By a change that no living pod can take. Waits until all is done.
+  // Changes a field that cannot be updated in place, and waits until all pods are replaced.
   void updateWithNewPods(int shards);
-  // Asks for that many replicas; does not wait.
+  // Scales the group without waiting for the result.
   void setReplicas(int replicas);
-  // Waits for the member's next pod.
+  // Waits until the member has a pod with a UID other than `uid`.
   void awaitAnother(const std::string& member, const std::string& uid);
 
-  // One client for each shard.
+  // Starts one NumberedWriter for each shard.
   void startWriters(int shards);
-  // Ends a phase: tells, and checks, how long nobody could write.
+  // Prints the longest pause in writes since the previous phase, and checks it against
+  // `longest_gap`.
   void endPhase(const std::string& what, std::chrono::milliseconds longest_gap);
-  // Nothing that was acknowledged is lost.
+  // Stops the writers and checks that every acknowledged write can be read.
   void stopWritersAndReadBack();
 
   static StandIn& nodes();
-  // Addresses of a shard's members that are to be found.
+  // Returns the addresses to which the shard's headless Service resolves.
   [[nodiscard]] std::vector<std::string> addresses(int shard) const;
-  // The members of a shard, by its own word and its pods' names; also those that were never up.
+  // Returns etcd's member list by pod name, including members that have never started.
   [[nodiscard]] std::map<std::string, EtcdClient::Member> members(int shard) const;
-  // Names of the voting ones.
+  // Returns the names of the shard's voting members.
   [[nodiscard]] std::vector<std::string> voters(int shard) const;
-  // The pod whose etcd leads the shard; "" when none says so within a time.
+  // Returns the name of the leader's pod, or "" if the shard has no leader within 30 seconds.
   std::string leader(int shard);
   std::string nodeOf(const std::string& pod);
-  // What members are and have written, for a failure's message.
+  // Returns the status and the latest logs of all members, for failure messages.
   [[nodiscard]] std::string logs();
   CommandResult stowage(std::vector<std::string> words);
 
-  // What clients of the group's members show; for a group that speaks TLS.
+  // The client certificate for a group that uses TLS.
   EtcdClient::Certificate certificate_;
 
  private:

@@ -13,10 +13,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Fast enough to fall into every gap, slow enough to leave the machine to the cluster.
+// Writes are frequent enough to detect every outage, but leave most of the CPU to the cluster.
 constexpr auto kPace = 10ms;
 
-// Numbers begin with 1. The value tells a key that was mixed up from one that is right.
+// Numbers start at 1. Each value contains its number, so that a mixed-up key is detected.
 std::string keyOf(std::int64_t number) { return fmt::format("numbered/{:09}", number); }
 std::string valueOf(std::int64_t number) { return fmt::format("value of {}", number); }
 

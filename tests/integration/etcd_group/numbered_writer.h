@@ -1,8 +1,7 @@
-// NumberedWriter: a client of an etcd cluster that writes key after key, each with a number of its
-// own, by linearizable puts through all members in turn. A put that was not acknowledged is tried
-// again with the same key and value, at the next member, until it is. It knows what was
-// acknowledged, and how long the longest pause between two acknowledgements was. One thread writes;
-// the public calls may come from another one.
+// NumberedWriter keeps writing numbered keys to an etcd cluster, through each member in turn. It
+// retries an unacknowledged put at the next member, with the same key and value. It records which
+// writes were acknowledged, and the longest pause between two acknowledgements. It writes on its
+// own thread, and the public methods may be called from one other thread.
 #pragma once
 
 #include <chrono>
@@ -19,7 +18,7 @@ namespace stowage::testing {
 
 class NumberedWriter {
  public:
-  // `members` tells the addresses of now, as often as it is asked.
+  // Returns the members' current addresses. The writer calls it before every put.
   using Members = std::function<std::vector<std::string>()>;
   explicit NumberedWriter(Members members, EtcdClient::Certificate certificate = {});
   ~NumberedWriter() { stop(); }
@@ -27,18 +26,17 @@ class NumberedWriter {
   NumberedWriter& operator=(const NumberedWriter&) = delete;
 
   struct Phase {
-    std::int64_t acknowledged = 0;  // keys
-    std::int64_t retried = 0;       // puts without an acknowledgement
+    std::int64_t acknowledged = 0;  // The number of keys written.
+    std::int64_t retried = 0;       // The number of puts that were not acknowledged.
     std::chrono::milliseconds longest_gap{0};
     std::chrono::milliseconds length{0};
   };
-  // What happened since the last call. A pause that lasts still counts as far as it has got, in
-  // this phase and the next.
+  // Returns the statistics since the previous call. An ongoing pause counts both in this phase,
+  // with its length so far, and in the next one.
   Phase nextPhase();
-  // Writes no more.
   void stop();
 
-  // After stop(): reads all keys back. Acknowledged ones that are not there, or differ.
+  // Returns the acknowledged keys that are missing or have a wrong value. Call stop() first.
   [[nodiscard]] std::vector<std::string> lost() const;
   [[nodiscard]] std::int64_t acknowledged() const { return total_; }
 
@@ -48,9 +46,10 @@ class NumberedWriter {
 
   const Members members_;
   const EtcdClient::Certificate certificate_;
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the fields below.
   Phase phase_;
-  std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();  // of the phase
+  // The start of the current phase.
+  std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();
   std::chrono::steady_clock::time_point last_ = std::chrono::steady_clock::now();
   std::int64_t total_ = 0;
   std::jthread thread_;

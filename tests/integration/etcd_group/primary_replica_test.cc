@@ -1,6 +1,7 @@
-// examples/primary-replica as it is, under the real operator, while a client writes numbered lines:
-// an update in place and one with new pods (the primary hands over), the loss of the primary's
-// node. No line that was said yes to is lost, and how long nobody could write is told.
+// Runs examples/primary-replica under the real operator while a client writes numbered lines. The
+// test updates the group in place, updates it with new pods, which causes a switchover, and shuts
+// down the primary's node. No acknowledged line may be lost. The test prints the longest pause in
+// writes for each phase.
 #include <gmock/gmock.h>
 
 #define CPPHTTPLIB_OPENSSL_SUPPORT
@@ -34,7 +35,7 @@ std::optional<std::string> answerOf(const std::string& address, const char* path
   return answer->body;
 }
 
-// Writes lines "1", "2", ... to whichever member takes them, one after another.
+// Writes the lines "1", "2" and so on to whichever member accepts them.
 class LineWriter {
  public:
   explicit LineWriter(std::function<std::vector<std::string>()> members)
@@ -57,7 +58,7 @@ class LineWriter {
     thread_.request_stop();
     thread_.join();
   }
-  // That were said yes to.
+  // Returns the numbers of the acknowledged lines.
   [[nodiscard]] const std::set<int>& lines() const { return lines_; }
 
  private:
@@ -74,7 +75,7 @@ class LineWriter {
     return answer && answer->status == 200;
   }
   void run(const std::stop_token& stop) {
-    // One that takes lines is asked first the next time.
+    // The member that accepted the previous line is tried first.
     std::string known;
     for (int number = 1; !stop.stop_requested(); ++number) {
       std::vector<std::string> members = members_();
@@ -94,7 +95,7 @@ class LineWriter {
   }
 
   const std::function<std::vector<std::string>()> members_;
-  std::mutex mutex_;  // guards phase_ and last_
+  std::mutex mutex_;  // Guards phase_ and last_.
   Phase phase_;
   Clock::time_point last_ = Clock::now();
   std::set<int> lines_;
@@ -121,7 +122,7 @@ class PrimaryReplicaIt : public EtcdGroupWorld {
   std::vector<std::string> addresses() const {
     return nodes().resolve(ns_, "log-0-peers." + ns_ + ".svc");
   }
-  // Whom Service log-0-primary finds.
+  // Returns the pod that has the primary's role label, which the Service log-0-primary selects.
   std::string primary() {
     std::string found;
     (void)waitFor(
@@ -183,7 +184,7 @@ TEST_F(PrimaryReplicaIt, NoAcceptedLineIsLost) {
   EXPECT_THAT(eventsOf("log", "SwitchoverFailed"), IsEmpty());
   phase("update with new pods", 15s);
 
-  // The primary's node is off, and somebody who knows says so.
+  // Shut down the primary's node, and then taint it as out of service, as an administrator would.
   const std::string lost = primary();
   const std::string node = nodeOf(lost);
   const std::string uid = uids("log").at(lost);

@@ -1,6 +1,6 @@
-// examples/etcd-tls: real members that speak TLS only, among themselves and to clients, and want a
-// certificate from both; set up as its README says. And a group of the plain example's former file,
-// whose probes asked the client port, takes the present one.
+// Tests examples/etcd-tls, set up as its README describes: real members use TLS and require
+// certificates from peers and clients. Also tests the update of a group from an older version of
+// examples/etcd, whose probes used the client port.
 #include <gmock/gmock.h>
 
 #include <csignal>
@@ -23,7 +23,7 @@ constexpr auto kPlanned = 5s;
 class EtcdTlsIt : public EtcdGroupWorld {
  protected:
   static void SetUpTestSuite() {
-    // A TLS client writes to connections that a member has closed.
+    // The TLS client may write to a connection that a member has closed, which raises SIGPIPE.
     ASSERT_NE(std::signal(SIGPIPE, SIG_IGN), SIG_ERR);
     EtcdGroupWorld::SetUpTestSuite();
   }
@@ -33,7 +33,7 @@ class EtcdTlsIt : public EtcdGroupWorld {
   }
   ~EtcdTlsIt() override { fs::remove_all(folder_); }
 
-  // The certificates and their Secret.
+  // Creates the certificates and their Secret.
   void makeCertificates(int shards) {
     const CommandResult made =
         runCommand({"sh", "-c", "cd \"$0\" && exec \"$@\"", folder_.string(),
@@ -50,7 +50,7 @@ class EtcdTlsIt : public EtcdGroupWorld {
   void applyTlsExample(int shards) {
     const CommandResult built = cluster_.kubectl({"kustomize", sourcePath("examples/etcd-tls")});
     ASSERT_EQ(built.exit_code, 0) << built.output;
-    // The stand-in's pods call from 127.0.0.1, which no certificate has.
+    // Pods on stand-in nodes connect from 127.0.0.1, which is not in any certificate.
     const std::string peers = "    peer-transport-security:\n";
     applyManifests(built.output, {{"shards: 3", "shards: " + std::to_string(shards)},
                                   {peers, peers + "      skip-client-san-verification: true\n"}});

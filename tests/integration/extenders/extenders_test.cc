@@ -1,5 +1,5 @@
-// The same extenders under the real kube-scheduler and under Stowage, on one real API server: what
-// they are asked, where pods go and what is said must be the same.
+// Runs the real kube-scheduler and Stowage with the same extenders on one API server. Both must
+// send the same requests, choose the same nodes and report the same messages.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -28,8 +28,8 @@ std::string lowerKeys(const Json& object) {
   return Json(keys).dump();
 }
 
-// The extenders of all tests: one server, told apart by path. What they say follows from names:
-// nodes that end in "no" are rejected, those that end in "never" unresolvably so.
+// One server implements all extenders, each under its own path. The node's name decides the result:
+// a name that ends in "no" is rejected, and one that ends in "never" is rejected as unresolvable.
 class Extenders {
  public:
   explicit Extenders(ControlPlane& cluster) : cluster_(cluster) {
@@ -43,7 +43,7 @@ class Extenders {
   [[nodiscard]] std::string urlOfNobody() const {
     return "http://127.0.0.1:" + std::to_string(freePort());
   }
-  // What was asked with that path, as the names of the fields that were set: "path [..]".
+  // Returns the requests for pods in `ns`, each as its path and a list of the fields that were set.
   [[nodiscard]] std::set<std::string> asked(const std::string& ns) const {
     std::set<std::string> seen;
     for (const ReceivedRequest& request : server_.requests()) {
@@ -97,7 +97,7 @@ class Extenders {
     }
     return result;
   }
-  // Of all candidates only the one whose name ends in "best".
+  // Keeps only the candidate node whose name ends in "best".
   static Json preempt(const Json& args) {
     Json kept = Json::object();
     for (const auto& [node, victims] : args["NodeNameToMetaVictims"].items()) {
@@ -168,7 +168,7 @@ std::string configWith(const Extenders& extenders, const std::string& kubeconfig
   return text;
 }
 
-// Both schedulers run over all tests of the program.
+// All tests of the suite share the two schedulers.
 class ExtendersOnRealApi : public ::testing::Test {
  protected:
   static void SetUpTestSuite() {
@@ -212,7 +212,7 @@ class ExtendersOnRealApi : public ::testing::Test {
     resources["limits"]["example.test/" + resource] = "1";
     return made;
   }
-  // One pod for each scheduler, theirs first.
+  // Creates one pod for kube-scheduler ("theirs") and then one for Stowage ("ours").
   void both(const std::string& resource, const std::string& suffix = "") {
     createAll(cluster_,
               {pod("theirs" + suffix, kTheirs, resource), pod("ours" + suffix, kOurs, resource)});
@@ -226,7 +226,7 @@ class ExtendersOnRealApi : public ::testing::Test {
         [&] { return !nodeOf("theirs" + suffix).empty() && !nodeOf("ours" + suffix).empty(); },
         30s);
   }
-  // {reason, message} of both conditions, once both are there.
+  // Waits until both pods have a PodScheduled condition, and returns the two conditions.
   std::pair<Json, Json> refusals(const std::string& suffix = "") {
     const auto said = [&](const std::string& name) -> Json {
       const Json condition = scheduledCondition(cluster_, ns_, name);
@@ -250,7 +250,7 @@ class ExtendersOnRealApi : public ::testing::Test {
   std::string ns_;
 };
 
-TEST_F(ExtendersOnRealApi, FilterAndScoresDecideWithNamesAndWithObjects) {
+TEST_F(ExtendersOnRealApi, FilteringAndScoringWorkWithNodeNamesAndNodeObjects) {
   nodes({"n1", "n2-best", "n3-no"});
   for (const std::string resource : {"names", "objects"}) {
     both(resource, "-" + resource);
@@ -265,7 +265,7 @@ TEST_F(ExtendersOnRealApi, FilterAndScoresDecideWithNamesAndWithObjects) {
       << "both ask in the same way";
 }
 
-TEST_F(ExtendersOnRealApi, OneNodeAloneIsFilteredAsAnObject) {
+TEST_F(ExtendersOnRealApi, ASingleNodeIsFilteredButNotScored) {
   nodes({"n1"});
   both("objects");
   ASSERT_TRUE(bothBound()) << log();
@@ -273,20 +273,20 @@ TEST_F(ExtendersOnRealApi, OneNodeAloneIsFilteredAsAnObject) {
   EXPECT_EQ(extenders_->asked(ns_), (std::set<std::string>{R"(/objects/filter ["Nodes","Pod"])"}));
 }
 
-TEST_F(ExtendersOnRealApi, RejectionsAreReportedInTheSameWords) {
+TEST_F(ExtendersOnRealApi, RejectionsHaveTheSameMessageAsInKubeScheduler) {
   nodes({"n1-no", "n2-no", "n3-never"});
   both("names");
   const auto [theirs, ours] = refusals();
   EXPECT_EQ(ours, theirs);
   EXPECT_THAT(ours.value("message", ""),
               HasSubstr("1 no licence for this model, 2 no licence is free."));
-  // Any event wakes them: the node that comes is one that the extender allows.
+  // Any cluster event retries a pod that an extender rejected. The extender accepts this new node.
   nodes({"n4"});
   ASSERT_TRUE(bothBound()) << log();
   EXPECT_EQ(nodeOf("ours"), "n4");
 }
 
-TEST_F(ExtendersOnRealApi, ErrorsAreReportedInTheSameWords) {
+TEST_F(ExtendersOnRealApi, ErrorsHaveTheSameMessageAsInKubeScheduler) {
   nodes({"n1"});
   both("error");
   const auto [theirs, ours] = refusals();
@@ -301,7 +301,7 @@ TEST_F(ExtendersOnRealApi, AnIgnorableExtenderThatIsDownIsSkipped) {
   EXPECT_TRUE(bothBound()) << log();
 }
 
-TEST_F(ExtendersOnRealApi, TheBindingExtenderBinds) {
+TEST_F(ExtendersOnRealApi, AnExtenderWithABindVerbBindsThePodOrReportsItsError) {
   nodes({"n1"});
   both("bind");
   ASSERT_TRUE(bothBound()) << log();
@@ -344,7 +344,7 @@ void ExtendedPreemption::narrows(const std::string& resource) {
   }
 }
 
-TEST_F(ExtendedPreemption, ExtendersNarrowTheVictims) {
+TEST_F(ExtendedPreemption, ExtendersRestrictThePreemptionCandidates) {
   narrows("preempt");
   EXPECT_EQ(extenders_->asked(ns_),
             (std::set<std::string>{R"(/preempt/preempt ["NodeNameToMetaVictims","Pod"])"}));

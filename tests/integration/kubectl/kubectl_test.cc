@@ -1,4 +1,4 @@
-// kubectl-stowage as a user runs it, on a real kube-apiserver beside the running operator.
+// Runs kubectl-stowage as a user would, against a real kube-apiserver and a running operator.
 #include <gmock/gmock.h>
 
 #include <csignal>
@@ -24,7 +24,7 @@ class KubectlStowageIt : public OperatorWorld {
     words.insert(words.end(), {"-n", ns_, "--kubeconfig", cluster_.adminKubeconfig()});
     return runCommand(words);
   }
-  // Of a verb that has to succeed.
+  // Runs a command that must succeed, and returns its output.
   std::string done(std::vector<std::string> words) {
     const CommandResult result = stowage(std::move(words));
     EXPECT_EQ(result.exit_code, 0) << result.output;
@@ -73,7 +73,7 @@ TEST_F(KubectlStowageIt, ARollbackRepairsAStuckRolloutAndChangesNothingElse) {
       30s));
   const std::string status = done({"status", "db"});
   EXPECT_THAT(status, HasSubstr("1 -> 2"));
-  // The scheduler's own words, by the pod that they are about.
+  // The status also shows the scheduler's message for the pending pod.
   EXPECT_TRUE(waitFor(
       [&] { return done({"status", "db"}).find("nodes are available") != std::string::npos; },
       30s));
@@ -83,7 +83,8 @@ TEST_F(KubectlStowageIt, ARollbackRepairsAStuckRolloutAndChangesNothingElse) {
   EXPECT_THAT(said, HasSubstr("example.test/db:2 -> example.test/db:1"));
   EXPECT_THAT(said, Not(HasSubstr("Note:")));
   await("db", "Ready", "True/AllReady");
-  // Back to the byte, defaults of the definition included; no third revision.
+  // The rollback restores the spec exactly, including the CRD's defaults, and adds no third
+  // revision.
   Json after = getGroup("db")["spec"];
   EXPECT_EQ(after["topology"], before["topology"]);
   EXPECT_FALSE(after.contains("shardOverrides"));
@@ -96,8 +97,8 @@ TEST_F(KubectlStowageIt, ARollbackRepairsAStuckRolloutAndChangesNothingElse) {
   EXPECT_THAT(refused({"rollback", "db", "--to-revision", "9"}), HasSubstr("no revision 9"));
 }
 
-// The patch carries what it was made from.
-TEST_F(KubectlStowageIt, ARollbackOfAnOlderSpecIsRefused) {
+// The patch has a precondition, so it fails if the group has changed since it was read.
+TEST_F(KubectlStowageIt, ARollbackIsRefusedIfTheSpecChangedAfterItWasRead) {
   createGroup("db", Json::object());
   await("db", "Ready", "True/AllReady");
   changeGroup("db", imagePatch("example.test/db:2"));
@@ -115,7 +116,7 @@ TEST_F(KubectlStowageIt, ARollbackOfAnOlderSpecIsRefused) {
             "example.test/db:2");
 }
 
-TEST_F(KubectlStowageIt, ReplaceGivesOneMemberANewPodWhenItCanBeSpared) {
+TEST_F(KubectlStowageIt, ReplaceRecreatesAPodOnlyIfTheShardKeepsItsQuorum) {
   createGroup("db", Json::object());
   await("db", "Ready", "True/AllReady");
   const auto before = uids("db");
@@ -137,7 +138,7 @@ TEST_F(KubectlStowageIt, ReplaceGivesOneMemberANewPodWhenItCanBeSpared) {
   EXPECT_THAT(refused({"replace", "nobody"}), HasSubstr("there is no pod nobody"));
 }
 
-TEST_F(KubectlStowageIt, PauseHoldsARestartUntilItIsResumed) {
+TEST_F(KubectlStowageIt, PauseDelaysARestartUntilTheGroupIsResumed) {
   createGroup("db", Json::object());
   await("db", "Ready", "True/AllReady");
   const auto before = uids("db");
@@ -159,20 +160,21 @@ TEST_F(KubectlStowageIt, PauseHoldsARestartUntilItIsResumed) {
   await("db", "Ready", "True/AllReady");
 }
 
-TEST_F(KubectlStowageIt, ErrorsHaveTheirExitCodes) {
+TEST_F(KubectlStowageIt, FailuresExitWithOneAndUsageErrorsWithTwo) {
   EXPECT_EQ(refused({"status", "nobody"}),
             "kubectl stowage: there is no StatefulGroup nobody in namespace " + ns_ + "\n");
   EXPECT_EQ(stowage({"status"}).exit_code, 2);
   EXPECT_EQ(stowage({"status", "db", "--context", "nowhere"}).exit_code, 2);
-  // kubectl finds it by its name.
+  // kubectl discovers the plugin by its file name.
   const auto plugin = runCommand({"env", "PATH=" + builtPath("cmd/kubectl-stowage:/usr/bin:/bin"),
                                   cluster_.kubectlPath(), "stowage", "--help"});
   EXPECT_EQ(plugin.exit_code, 0) << plugin.output;
   EXPECT_THAT(plugin.output, HasSubstr("rollback"));
 }
 
-// As the pod of helm test runs it: without a kubeconfig, a home or a right.
-TEST_F(KubectlStowageIt, ReadyChecksThePrograms) {
+// Runs the command as the pod of `helm test` does: without a kubeconfig, a home directory or any
+// permission.
+TEST_F(KubectlStowageIt, ReadySucceedsOnlyWhileTheOperatorIsRunning) {
   const std::string server = "127.0.0.1:" + std::to_string(operator_->port());
   const auto ask = [&](const std::string& limit) {
     return runCommand({"/usr/bin/env", "-i", builtPath("cmd/kubectl-stowage/kubectl-stowage"),

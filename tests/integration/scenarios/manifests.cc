@@ -17,7 +17,7 @@ Json named(const std::string& kind, const std::string& ns, const std::string& na
   return object;
 }
 
-// Fields of `from` as strings: quantities may be written as numbers.
+// Converts all values to strings, because scenarios may write quantities as numbers.
 Json asStrings(const Json& from) {
   Json strings = Json::object();
   for (const auto& [key, value] : from.items()) {
@@ -56,7 +56,7 @@ Json podOf(const std::string& ns, const std::string& name, const Json& brief) {
   const Json asks = asStrings(brief.value("asks", Json::object()));
   container["resources"]["requests"] = asks;
   for (const auto& [resource, amount] : asks.items()) {
-    // Extended resources must be limited to what is asked for.
+    // For extended resources and huge pages, the API server requires a limit equal to the request.
     if (resource.find('/') != std::string::npos || resource.rfind("hugepages-", 0) == 0) {
       container["resources"]["limits"][resource] = amount;
     }

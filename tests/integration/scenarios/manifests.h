@@ -1,4 +1,4 @@
-// Complete manifests from the short forms that scenarios are written in (cases/README.md).
+// Expands the short forms that scenarios use (cases/README.md) into complete manifests.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -8,11 +8,12 @@ namespace stowage::testing {
 
 using Json = nlohmann::json;
 
-constexpr const char* kScenarioScheduler = "stowage-scheduler";  // the name of both schedulers
+// Both schedulers run under this name.
+constexpr const char* kScenarioScheduler = "stowage-scheduler";
 
 Json nodeOf(const std::string& name, const Json& brief);
 Json podOf(const std::string& ns, const std::string& name, const Json& brief);
-// What a kubelet would have written into the status of a pod that is on a node; null for none.
+// Returns the status that a kubelet would write for the pod, or null if the scenario asks for none.
 Json podStatusOf(const Json& brief);
 Json classOf(const std::string& name, const Json& brief);
 Json volumeOf(const std::string& ns, const std::string& name, const Json& brief);

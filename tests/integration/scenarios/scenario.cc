@@ -15,10 +15,11 @@ namespace stowage::testing {
 
 namespace {
 
-// Unquoted integers and booleans are such; everything else is a string.
+// Unquoted integers, booleans and null keep their type. Everything else becomes a string.
 Json scalarOf(const YAML::Node& node, int minor) {
   const std::string& text = node.Scalar();
-  if (node.Tag() == "!") return inWordsOf(minor, text);  // quoted
+  // yaml-cpp gives quoted scalars the tag "!".
+  if (node.Tag() == "!") return inWordsOf(minor, text);
   if (text == "true") return true;
   if (text == "false") return false;
   if (text == "null") return nullptr;
@@ -59,8 +60,8 @@ bool known(const std::string& step) {
   return steps.count(step) != 0;
 }
 
-// Objects are created in the order they are written in, which Json does not keep: the steps that
-// create several take lists of maps with one key, and maps are turned into such lists here.
+// Objects must be created in the order of the file, but Json sorts the keys of a map. So a step
+// that creates several objects is converted from a map into a list.
 Json stepOf(const YAML::Node& node, int minor) {
   const auto entry = *node.begin();
   const auto kind = entry.first.as<std::string>();

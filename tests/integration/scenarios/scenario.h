@@ -1,5 +1,5 @@
-// A scenario: what is done to a cluster and what must come of it, read from cases/*.yaml
-// (cases/README.md tells the form).
+// A scenario lists changes to a cluster and their expected results. Scenarios are read from
+// cases/*.yaml, whose format cases/README.md describes.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -11,27 +11,28 @@ namespace stowage::testing {
 
 using Json = nlohmann::json;
 
-// A text that is another one on purpose: a line of docs/reference/deviations.md.
+// A message that intentionally differs from kube-scheduler's (see docs/reference/deviations.md).
 struct Deviation {
-  std::string line;  // words of that document
-  std::string kube;  // what kube-scheduler's side says
+  std::string line;  // Text that must appear in deviations.md.
+  std::string kube;  // kube-scheduler's message.
   std::string stowage;
-  // Instead of the two: the note of an event that kube-scheduler may write, or not, by timing.
+  // Used instead of `kube` and `stowage` for an event that kube-scheduler only sometimes writes,
+  // depending on timing. This is the event's note.
   std::string kube_may_say;
 };
 
 struct Scenario {
-  std::string name;   // a DNS label; also the namespace
-  std::string shows;  // one sentence
-  Json steps;         // array of objects with one key each
+  std::string name;   // The name is also used as the namespace, so it must be a DNS label.
+  std::string shows;  // One sentence that says what the scenario shows.
+  Json steps;         // An array of {"do": ..., "with": ...} objects.
   std::vector<Deviation> deviations;
 };
 
-// For gtest, which names a failed test's parameter.
+// GoogleTest uses this to print the parameter of a failed test.
 inline void PrintTo(const Scenario& scenario, std::ostream* out) { *out << scenario.name; }
 
-// All scenarios of the folder that kube-scheduler 1.`minor` can play, by file and place, with their
-// texts as it writes them. Ends the program for a file that cannot be read.
+// Loads the scenarios that apply to kube-scheduler 1.`minor`, in the order of their files, and
+// adapts their messages to that version. Aborts if a file cannot be read.
 std::vector<Scenario> loadScenarios(const std::string& folder, int minor);
 
 }  // namespace stowage::testing

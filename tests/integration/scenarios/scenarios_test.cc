@@ -1,12 +1,12 @@
-// Scenarios of scheduling (cases/*.yaml), each played on a real kube-apiserver by the real
-// kube-scheduler and, on another one, by the real stowage-scheduler with the same configuration.
-// Each side must come to what the scenario expects, and both to the same: nodes, conditions with
-// their messages, nominations, events, victims, claims and volumes. What differs on purpose is
-// named in the scenario with its line of docs/reference/deviations.md; that line must exist.
+// Runs each scenario of cases/*.yaml with the real kube-scheduler and with stowage-scheduler. Each
+// has its own API server, and both have the same configuration. Both must reach the expected state,
+// and must agree on nodes, conditions and their messages, nominations, events, victims, claims and
+// volumes. A scenario lists each intended difference, and quotes its entry in
+// docs/reference/deviations.md.
 //
-// Between two steps a pod may be tried on what one watch tells and another does not yet, by either
-// scheduler and not by the other, and the event of that stays. So a difference in events, and in
-// nothing else, must be there when the scenario is played a second time.
+// Between two steps, one scheduler may try a pod while one of its watches lags behind, which leaves
+// an extra event. So if only the events differ, the scenario runs again, and fails only if the
+// second run differs too.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -31,10 +31,10 @@ using namespace std::chrono_literals;
 constexpr const char* kControllers =
     "persistentvolume-binder-controller,ephemeral-volume-controller,disruption-controller";
 constexpr const char* kLostPreemptor =
-    "The event `Preempted` names the preemptor";  // deviations.md
+    "The event `Preempted` names the preemptor";  // This text must appear in deviations.md.
 constexpr int kMostPlayedAgain = 4;
-// The first profile is upstream's default; the others are for scenarios that ask for them. Waits
-// between attempts are as short as they can be.
+// The first profile is kube-scheduler's default. Scenarios select the others by name. The backoff
+// is as short as the configuration allows.
 constexpr const char* kConfig = R"(apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 leaderElection: {leaderElect: false}
@@ -74,8 +74,8 @@ std::string configWith(const std::string& kubeconfig) {
   return config.replace(config.find(place), place.size(), kubeconfig);
 }
 
-// Of kube-scheduler and of both servers: what K8S names. Stowage decides as 1.35 beside an older
-// server, so there is nothing to compare with there: the default version is used.
+// Returns the minor version of kube-scheduler and both API servers, which K8S selects. Stowage
+// emulates no version before 1.35, so for an older K8S the default version is used instead.
 int minorOfScenarios() {
   static const int minor = [] {
     const int wanted = minorOf(kubernetesVersion());
@@ -122,7 +122,8 @@ class Scenarios : public ::testing::TestWithParam<Scenario> {
     stowage_.reset();
     kube_.reset();
     std::printf("Known deviations that were seen: %d\n", deviations_seen_);
-    // Now and then is a matter of watches; more is one of schedulers.
+    // Lagging watches explain a few repeated runs. More would mean that the schedulers really
+    // differ.
     EXPECT_LE(played_again_, kMostPlayedAgain);
   }
 
@@ -157,7 +158,7 @@ std::unique_ptr<SchedulerProcess> Scenarios::process_;
 int Scenarios::played_again_ = 0;
 int Scenarios::deviations_seen_ = 0;
 
-// RFC 6902 is how the two states are told apart when they differ.
+// Describes the differences between two snapshots, one per line.
 std::string differences(const Json& upstream, const Json& ours) {
   std::string text;
   for (const Json& each : Json::diff(upstream, ours)) {
@@ -171,7 +172,8 @@ std::string differences(const Json& upstream, const Json& ours) {
   return text;
 }
 
-// Each known deviation is documented, and there: one that has gone must go from the documents, too.
+// Checks that each known deviation is documented and still occurs, so that obsolete ones are
+// removed from the documentation.
 void checkDeviations(const Scenario& scenario, const Side::Seen& upstream) {
   const std::string document = deviationsDocument();
   int& seen = Scenarios::deviations_seen_;
@@ -195,7 +197,8 @@ void checkDeviations(const Scenario& scenario, const Side::Seen& upstream) {
   }
 }
 
-// What one playing of a scenario came to; texts are empty where all was as expected.
+// The result of one run of a scenario. `upstream` and `ours` are empty if all expectations were
+// met.
 struct Scenarios::Played {
   std::string upstream, ours;
   bool equal = false;
@@ -230,7 +233,7 @@ Scenarios::Played Scenarios::playOnBoth(const Scenario& scenario) {
   return played;
 }
 
-TEST_P(Scenarios, BothSchedulersComeToIt) {
+TEST_P(Scenarios, BothSchedulersReachTheExpectedState) {
   Scenario scenario = GetParam();
   SCOPED_TRACE(scenario.shows);
   Played played = playOnBoth(scenario);
@@ -253,8 +256,7 @@ INSTANTIATE_TEST_SUITE_P(All, Scenarios, ::testing::ValuesIn(scenarios()), [](co
   return name;
 });
 
-// The promise of the set: at least sixty, each named once.
-TEST(ScenarioSet, HoldsSixtyOfDifferentNames) {
+TEST(ScenarioSet, HasAtLeastSixtyScenariosWithUniqueNames) {
   std::set<std::string> names;
   for (const Scenario& each : scenarios()) EXPECT_TRUE(names.insert(each.name).second) << each.name;
   EXPECT_GE(names.size(), 60U);

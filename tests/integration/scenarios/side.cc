@@ -95,7 +95,7 @@ std::string Side::create(const std::string& kind, const Json& object) {
   if (kind == "Namespace") namespaces_.insert(name);
   if (kind == "Pod") names_by_uid_[answer.body["metadata"]["uid"]] = name;
   if (kind != "Pod") unsettled_ = true;
-  // The status of what has one is written apart.
+  // The API server ignores the status in a create request, so write it through the subresource.
   if (whole.contains("status") && kind != "Node" && kind != "Pod") {
     const Json status = {{"status", whole["status"]}};
     answer = rest_.mergePatch(objectPath(kind, ns, name) + "/status", status);
@@ -131,7 +131,7 @@ std::string Side::remove(const Json& step) {
   return answer.ok() ? "" : refused("deleting " + path, answer);
 }
 
-// As another scheduler, or a person, would.
+// Binds a pod as another scheduler or a user would.
 std::string Side::bind(const Json& step) {
   const Json binding = {{"apiVersion", "v1"},
                         {"kind", "Binding"},
@@ -140,13 +140,14 @@ std::string Side::bind(const Json& step) {
   const Rest::Answer answer =
       rest_.post(objectPath("Pod", ns_, step["name"]) + "/binding", binding);
   if (!answer.ok()) return refused("binding", answer);
-  // Else a node event that comes next by another watch may overtake it, and the scheduler, trying
-  // the pod again, finds it bound where it would have bound it.
+  // Wait until the scheduler has seen the binding. Otherwise a later node event could arrive first,
+  // and the scheduler would try to bind the pod again.
   return settle();
 }
 
-// Until the backoff of pods that failed is over (1 s; the server's clock is ours, in whole
-// seconds): from then on one event brings all of them back at once, and priority alone decides.
+// Waits until the pods' backoff of one second has expired. The next cluster event then requeues all
+// of them at once, so that only priority decides their order. Condition times have whole seconds,
+// and the API server shares this machine's clock.
 std::string Side::rest(const Json& pods) {
   std::int64_t last = 0;
   for (const Json& name : pods) {
@@ -209,9 +210,8 @@ std::size_t Side::countOf(const std::string& kind) {
   return answer.ok() ? answer.body["items"].size() : 0;
 }
 
-// Objects of different kinds come to a scheduler by different watches. A pod that is made after all
-// of them and fits nowhere is told how many nodes there are: once it is told the right number, the
-// scheduler has acted on what was made before.
+// Waits until the scheduler has seen all earlier changes, which reach it through separate watches.
+// To find out, this creates unschedulable probe pods until their message has the right node count.
 std::string Side::settle() {
   const std::size_t nodes = countOf("Node");
   std::string wrong;
@@ -249,7 +249,8 @@ std::string Side::probe(std::size_t nodes, bool& seen) {
   return {};
 }
 
-// Of all namespaces; finalizers of the storage protection, whose controllers do not run, go first.
+// Deletes all objects of a kind in all namespaces. It removes their finalizers first, because the
+// storage protection controllers do not run here.
 void Side::removeAll(const std::string& kind) {
   const Rest::Answer list = rest_.get(collectionPath(kind, ""));
   if (!list.ok()) return;
@@ -263,7 +264,7 @@ void Side::removeAll(const std::string& kind) {
   }
 }
 
-// No namespace controller runs: the last finalizer is taken off here.
+// Deletes a namespace and removes its finalizer, because no namespace controller runs here.
 void Side::endNamespace(const std::string& name) {
   const std::string path = objectPath("Namespace", "", name);
   rest_.remove(path);

@@ -1,5 +1,5 @@
-// Side: one control plane with one scheduler on it, kube-scheduler or Stowage, that plays
-// scenarios. The scheduler stays up over all of them. Not thread safe; two sides share nothing and
+// A Side runs scenarios on one control plane with one scheduler, either kube-scheduler or Stowage.
+// The scheduler keeps running between scenarios. Not thread safe, but two sides share nothing and
 // may be used from two threads.
 #pragma once
 
@@ -18,16 +18,17 @@ class Side {
  public:
   Side(ControlPlane& cluster, bool is_kube);
 
-  // Plays all steps; returns what went other than expected, empty when nothing did.
+  // Runs all steps. Returns a description of the first failure, or "" if there is none.
   std::string play(const Scenario& scenario);
-  // The state now, in Stowage's words: known deviations are translated and counted.
+  // The current state, in which known deviations are counted and replaced with Stowage's messages.
   struct Seen {
     Json snapshot;
-    std::vector<int> deviations;  // how often each of the scenario's was found
-    int lost_preemptors = 0;  // events Preempted of kube-scheduler that do not name the preemptor
+    std::vector<int> deviations;  // How often each of the scenario's deviations occurred.
+    // The number of kube-scheduler's Preempted events that do not name the preemptor.
+    int lost_preemptors = 0;
   };
   Seen look(const Scenario& scenario);
-  // Deletes everything of the scenario and waits until the scheduler has seen that.
+  // Deletes the scenario's objects and waits until the scheduler has seen the deletions.
   std::string cleanUp();
 
  private:
@@ -39,7 +40,7 @@ class Side {
   std::string bind(const Json& step);
   std::string rest(const Json& pods);
   std::string awaitExpected(const Scenario& scenario, const Json& expected);
-  // Without the events that only timing decides.
+  // Takes a snapshot that omits the events that depend only on timing.
   Json snapshot(const Scenario& scenario);
   std::string settle();
   std::string probe(std::size_t nodes, bool& seen);

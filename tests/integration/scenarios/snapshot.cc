@@ -85,8 +85,8 @@ std::vector<Json> itemsOf(Rest& rest, const std::string& kind,
   return items;
 }
 
-// What FailedScheduling says of a claim that is not there, or not bound; empty when it says another
-// thing.
+// Returns the part of a FailedScheduling event that reports a missing or unbound claim, or "" for
+// any other event.
 std::string claimTrouble(const Json& event) {
   static const std::regex kTrouble(
       "persistentvolumeclaim \"[^\"]*\" not found"
@@ -107,7 +107,8 @@ std::set<std::string> reasonsOf(const Json& snapshot, const std::string& pod) {
   return reasons;
 }
 
-// "n1" is a node, "0/2 nodes ..." a message of a pod that waits.
+// Expands a short expectation. A single word, such as "n1", is the pod's node. Any other string is
+// the message of a pending pod.
 Json expectationOf(const Json& brief) {
   if (!brief.is_string()) return brief;
   const bool is_node = brief.get<std::string>().find(' ') == std::string::npos;
@@ -171,7 +172,7 @@ std::string unmetPod(const Json& expected, const Json& pod, const std::set<std::
   return {};
 }
 
-// "claim/data": {volume: pv1} and the like: fields of the view.
+// Checks an expectation such as `claim/data: {volume: pv1}` against the object's fields.
 std::string unmetFields(const Json& expected, const Json& view) {
   for (const auto& [field, value] : expected.items()) {
     const Json is = view.is_object() && view.contains(field) ? view[field] : Json();
@@ -224,12 +225,13 @@ Json takeSnapshot(Rest& rest, const std::set<std::string>& namespaces,
   }
   std::vector<Json> events;
   for (const Json& event : itemsOf(rest, "Event", namespaces)) {
-    // Controllers speak of claims and budgets; that is not a scheduler's doing.
+    // Skip events about claims and budgets, which come from controllers and not from the scheduler.
     if (event["regarding"].value("kind", "") == "Pod") {
       events.push_back(eventView(event, names_by_uid));
     }
   }
-  // Each once: how often a failure is repeated, and whether as a series, is a matter of timing.
+  // Remove duplicates, because timing decides how often a failure repeats and whether it becomes an
+  // event series.
   std::sort(events.begin(), events.end());
   events.erase(std::unique(events.begin(), events.end()), events.end());
   snapshot["events"] = events;
@@ -257,7 +259,7 @@ Json withoutFreeChoices(Json snapshot, const Json& expected) {
       event["note"] = note;
     }
   }
-  // Events were sorted with the names of the nodes.
+  // Sort again, because the previous order depended on the node names that were just replaced.
   auto events = snapshot["events"].get<std::vector<Json>>();
   std::sort(events.begin(), events.end());
   snapshot["events"] = events;
@@ -320,7 +322,7 @@ int nameLostPreemptors(Json& snapshot) {
     const auto note = event.value("note", "");
     const std::size_t from = note.find(before) + before.size();
     const std::string name = note.substr(from, note.find('>', from) - from);
-    // In these scenarios the preemptor is in the namespace that all events are compared in.
+    // In all scenarios, the preemptor is in the scenario's own namespace.
     event["related"] = {{"apiVersion", "v1"},
                         {"kind", "Pod"},
                         {"name", name},

@@ -1,6 +1,6 @@
-// What a scenario's objects look like at one moment, reduced to what a scheduler decides and says,
-// and the comparison of that with what a scenario expects. Two clusters in the same state give
-// equal snapshots: uids are written as the names of their pods, times are left out.
+// A snapshot holds the parts of a scenario's objects that a scheduler decides or reports. This file
+// takes snapshots and compares them with a scenario's expectations. Times are omitted and UIDs are
+// replaced with pod names, so that two clusters in the same state have equal snapshots.
 #pragma once
 
 #include <map>
@@ -12,41 +12,42 @@
 
 namespace stowage::testing {
 
-// {"pods": {name: ...}, "events": [...], "claims": {...}, "volumes": {...}, "budgets": {...}} of
-// the namespaces; pods, claims and budgets have names of their own throughout a scenario.
-// `names_by_uid` learns the pods that are seen.
+// Returns {"pods": {name: ...}, "events": [...], "claims": {...}, "volumes": {...}, "budgets":
+// {...}} for the namespaces. The names of pods, claims and budgets must be unique within a
+// scenario. Adds every pod that it finds to `names_by_uid`.
 Json takeSnapshot(Rest& rest, const std::set<std::string>& namespaces,
                   std::map<std::string, std::string>& names_by_uid);
 
-// How unmet() begins what it says of the wrong events.
+// The result of unmet() contains this text if a pod has the wrong events.
 inline constexpr const char* kWrongEvents = "its set of events";
 
-// The first thing in which `snapshot` is not as expected, in words; empty when all is.
+// Describes the first expectation that `snapshot` does not meet. Returns "" if it meets all.
 std::string unmet(const Json& expected, const Json& snapshot);
 
-// With nodes replaced by "*" where the scenario leaves the choice among several open.
+// Replaces a pod's node with "*" if the scenario allows several nodes for that pod.
 Json withoutFreeChoices(Json snapshot, const Json& expected);
 
-// Every text of `json` with `from` replaced by `to`; counts the replacements.
+// Replaces `from` with `to` in every string of `json`, and adds the number of changed strings to
+// `count`.
 Json withTexts(const Json& json, const std::string& from, const std::string& to, int& count);
 
-// Without the events of that note; how many there were.
+// Removes the events that have this note, and returns their number.
 int dropEvents(Json& snapshot, const std::string& note);
 
-// Without what a pod was told of claims that the scheduler did not know of yet, or not as bound:
-// claims and pods come by different watches, so a new pod may overtake its claim on one side only.
-// Kept is what the scenario's steps name and what a pod is still told.
+// Removes events that report a claim as missing or unbound only because the scheduler saw the pod
+// before the claim. Pods and claims arrive through separate watches, so this can happen on one side
+// only. An event is kept if its message occurs in the scenario's steps or in a pod's condition.
 void dropOvertakenClaims(Json& snapshot, const Json& steps);
 
-// Without "skip schedule deleting pod" and "pod does not exist any more" of pods that are gone. The
-// server writes the time of deletion before it deletes: whether a pod is tried between the two
-// depends on which watch is ahead. And kube-scheduler's wait for volumes may see that the pod is
-// gone before its event handler cancels that wait without a word.
+// Removes the events "skip schedule deleting pod" and "pod does not exist any more" for deleted
+// pods, because both depend on timing. The API server sets deletionTimestamp before it removes a
+// pod, and a scheduler may try the pod in between. Also, while kube-scheduler waits for volumes, it
+// may notice the deletion before its event handler silently cancels the wait.
 void dropLastWords(Json& snapshot);
 
-// kube-scheduler since v1.36 loses the preemptor of its event Preempted: executor.go hands over a
-// type that the recorder's scheme does not know. Names it as the note does; tells how many events
-// lacked it.
+// Since v1.36, kube-scheduler's Preempted event lacks the preemptor as its related object, because
+// executor.go passes a type that the recorder's scheme does not know. This fills in the preemptor
+// from the event's note, and returns the number of events that lacked it.
 int nameLostPreemptors(Json& snapshot);
 
 }  // namespace stowage::testing

@@ -15,8 +15,8 @@ namespace stowage::testing {
 
 namespace {
 
-// What `kubectl get -o json` prints, without its process: tests poll these kinds, and kubectl would
-// take a third of their CPU time. nullopt: only kubectl understands `what`.
+// Returns what `kubectl get -o json` would print, or nullopt if the arguments need the real
+// kubectl. Tests poll these kinds often, and starting kubectl would take a third of their CPU time.
 std::optional<Json> getWithoutKubectl(ControlPlane& cluster, const std::vector<std::string>& what) {
   static const std::map<std::string, std::string> kKinds = {{"pod", "Pod"},
                                                             {"pods", "Pod"},
@@ -29,7 +29,7 @@ std::optional<Json> getWithoutKubectl(ControlPlane& cluster, const std::vector<s
   if (!kKinds.contains(what.front())) return std::nullopt;
   const std::string& kind = kKinds.at(what.front());
   std::string ns;
-  std::string suffix;  // a name or a selector
+  std::string suffix;  // This is an object name or a label selector.
   for (std::size_t i = 1; i < what.size(); ++i) {
     if (what[i] == "-n") {
       ns = what.at(++i);
@@ -188,7 +188,7 @@ void forEachAuditEvent(ControlPlane& cluster, std::size_t mark, Visit visit) {
   std::ifstream file(cluster.auditLog());
   file.seekg(static_cast<std::streamoff>(mark));
   for (std::string line; std::getline(file, line);) {
-    // The last line may be half written: the server is still running.
+    // The last line may be incomplete, because the server is still writing the log.
     const Json event = Json::parse(line, nullptr, false);
     if (event.is_object() && event.value("stage", "") == "ResponseComplete") visit(event);
   }

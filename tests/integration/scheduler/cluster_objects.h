@@ -1,4 +1,4 @@
-// Manifests of nodes and pods for integration tests, and what the API server says of them later.
+// Helpers for integration tests that build nodes and pods, and read objects and the audit log.
 #pragma once
 
 #include <map>
@@ -17,8 +17,8 @@ Json nodeManifest(const std::string& name, const std::string& cpu, const std::st
 Json podManifest(const std::string& ns, const std::string& name, const std::string& scheduler,
                  const std::string& cpu, const std::string& memory);
 
-// Configuration in which nothing but spreading scores, with upstream's default constraints: nothing
-// else can have put pods apart.
+// A configuration that scores only by topology spread, with kube-scheduler's default constraints.
+// If pods end up on different nodes, no other plugin can be the cause.
 inline constexpr const char* kOnlySpreadingScores = R"(apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 profiles:
@@ -29,67 +29,67 @@ profiles:
       enabled: [{name: PodTopologySpread, weight: 2}]
 )";
 
-// kubectl create -f - for many objects at once; ends the test program's test on failure.
+// Creates all objects with one call of `kubectl create`. An error is a fatal test failure.
 void createAll(ControlPlane& cluster, const std::vector<Json>& objects);
 void deleteNodes(ControlPlane& cluster);
 // Deletes objects that a controller recreates, and waits until their UIDs are gone. kubectl's own
-// wait can take the successor for the deleted object, and then never ends.
+// wait can mistake the replacement for the deleted object, and then never ends.
 void deleteByUid(ControlPlane& cluster, const std::string& ns, const std::string& kind,
                  const std::vector<std::string>& names);
-// A token that may read /metrics, /configz, /statusz and /flagz.
+// Returns a token that may read /metrics, /configz, /statusz and /flagz.
 std::string metricsToken(ControlPlane& cluster, const std::string& ns);
 
-// kubectl get ... -o json, parsed; null when the object is not there.
+// Returns the parsed output of `kubectl get -o json`. If the object does not exist, the result is
+// not a JSON object.
 Json getObject(ControlPlane& cluster, const std::vector<std::string>& what);
 std::vector<Json> listObjects(ControlPlane& cluster, const std::vector<std::string>& what);
 
-// Pods of a namespace that have a node.
+// Counts the bound pods of a namespace.
 std::size_t boundPods(ControlPlane& cluster, const std::string& ns);
-// How many of them each node has; nodes without one are left out.
+// Counts the namespace's pods on each node. Nodes without such pods are omitted.
 std::map<std::string, int> podsPerNode(ControlPlane& cluster, const std::string& ns);
-// The PodScheduled condition of a pod, or null.
+// Returns the pod's PodScheduled condition, or null.
 Json scheduledCondition(ControlPlane& cluster, const std::string& ns, const std::string& pod);
-// Events about a pod with that reason.
+// Returns the pod's events that have the given reason.
 std::vector<Json> podEvents(ControlPlane& cluster, const std::string& ns, const std::string& pod,
                             const std::string& reason);
 
-// What the audit log says of the bindings of one pod.
+// Counts the binding requests for one pod in the audit log, by result.
 struct BindingRecord {
-  int succeeded = 0;  // answered 2xx
-  int conflicts = 0;  // answered 409: the pod has a node already
-  // Neither carried out nor refused, as far as the record goes: the client was gone before the
-  // answer, so the write may stand.
+  int succeeded = 0;  // The response was 2xx.
+  int conflicts = 0;  // The response was 409, because the pod was already bound.
+  // The client disconnected before the response, so the binding may or may not have been stored.
   int cut_off = 0;
 };
-// By "ns/pod", all namespaces.
+// Returns the records of all pods, keyed by "namespace/name".
 std::map<std::string, BindingRecord> bindingRecords(ControlPlane& cluster);
 
-// How long the audit log is now; pass it on to look only at what comes later.
+// Returns the current size of the audit log. Pass it as `mark` to read only later entries.
 std::size_t auditMark(ControlPlane& cluster);
-// From the audit log: requests of a user that were answered 401 or 403 since `mark`.
+// Returns the user's requests that got a 401 or 403 since `mark` in the audit log.
 std::vector<std::string> refusedRequests(ControlPlane& cluster, const std::string& user,
                                          std::size_t mark);
-// From the audit log: what a user wrote to pods of a namespace since `mark`, in the order of the
-// server's answers, as far as it was carried out.
+// A successful write to a pod. podWrites() returns those of one user since `mark` in the audit log,
+// in the order of the server's responses.
 struct PodWrite {
-  std::string verb;         // "patch", "delete"
+  std::string verb;         // "create", "patch" or "delete"
   std::string subresource;  // "status", "binding" or ""
   std::string pod;
-  Json body;  // of patches of the status; null where the log does not keep it
+  Json body;  // The request body of a status patch, or null if the audit log omits the body.
 };
 std::vector<PodWrite> podWrites(ControlPlane& cluster, const std::string& user,
                                 const std::string& ns, std::size_t mark);
-// From the audit log: a pod that was bound or deleted since `mark`, in the order of the answers.
-// Times are the server's, in microseconds since the epoch.
+// A binding or deletion of a pod. placements() returns those since `mark` in the audit log, in the
+// order of the responses. Times are the server's, in microseconds since the epoch.
 struct Placement {
   std::string user;
   std::string pod;   // "ns/name"
-  std::string node;  // empty: the pod was deleted
+  std::string node;  // Empty for a deletion.
   std::int64_t asked_us = 0;
   std::int64_t answered_us = 0;
 };
 std::vector<Placement> placements(ControlPlane& cluster, std::size_t mark);
-// Nodes whose pods ask for more than allocatable (cpu, memory, pods), described; empty is good.
+// Describes each node whose pods request more CPU, memory or pods than the node can allocate.
 std::vector<std::string> overcommittedNodes(ControlPlane& cluster);
 
 }  // namespace stowage::testing

@@ -1,5 +1,5 @@
-// The configuration file changes under a scheduler at work: on a real kube-apiserver, with pods
-// coming all the time.
+// Changes the configuration file of a running scheduler on a real kube-apiserver, while pods are
+// being created.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -44,7 +44,7 @@ class ConfigReloadIt : public ::testing::Test {
     std::remove(file_.c_str());
   }
 
-  // As a mounted ConfigMap changes: at once.
+  // Replaces the file atomically, as the kubelet does for a mounted ConfigMap.
   void write(const std::string& more) {
     const std::string fresh = file_ + ".new";
     std::ofstream(fresh) << kHead << more;
@@ -58,7 +58,8 @@ class ConfigReloadIt : public ::testing::Test {
     const double before = reloads("applied");
     write(more);
     scheduler_->process().signal(SIGHUP);
-    // Once more when the file was looked at between the two.
+    // The counter can rise by two if the scheduler polled the file between the write and the
+    // signal.
     ASSERT_TRUE(waitFor([&] { return reloads("applied") > before; }, 20s, 2ms))
         << scheduler_->process().log();
   }
@@ -79,7 +80,7 @@ class ConfigReloadIt : public ::testing::Test {
   std::unique_ptr<SchedulerProcess> scheduler_;
 };
 
-TEST_F(ConfigReloadIt, AHundredFlipsUnderLoadLoseNoPodAndBindNoneTwice) {
+TEST_F(ConfigReloadIt, EveryPodIsBoundExactlyOnceDuringAHundredReloads) {
   std::vector<Json> nodes;
   for (int i = 0; i < 8; ++i) nodes.push_back(nodeManifest("n" + std::to_string(i), "32", "64Gi"));
   createAll(cluster_, nodes);
@@ -106,7 +107,7 @@ TEST_F(ConfigReloadIt, AHundredFlipsUnderLoadLoseNoPodAndBindNoneTwice) {
       EXPECT_EQ(record.succeeded, 1) << pod;
     }
   }
-  EXPECT_GE(reloads("applied"), 101);  // see change()
+  EXPECT_GE(reloads("applied"), 101);  // A change can be applied twice; see change().
   EXPECT_EQ(reloads("refused"), 0);
 }
 
@@ -132,7 +133,7 @@ TEST_F(ConfigReloadIt, AnInvalidFileIsReportedAndChangesNothing) {
       << events;
 }
 
-TEST_F(ConfigReloadIt, ReportsItsStateAndItsOptions) {
+TEST_F(ConfigReloadIt, StatuszAndFlagzShowTheStateAndTheFlags) {
   for (const char* page : {"/statusz", "/flagz"}) {
     EXPECT_EQ(scheduler_->get(page).status, 401) << page;
     EXPECT_EQ(scheduler_->get(page, token_).status, 200) << page;
@@ -143,7 +144,8 @@ TEST_F(ConfigReloadIt, ReportsItsStateAndItsOptions) {
   EXPECT_THAT(status,
               HasSubstr("Paths: /configz /debug /explain /flagz /healthz /livez /metrics /readyz "
                         "/statusz\n"));
-  // Just now: whoever misreads the kernel's clock is off by years, or by the machine's age.
+  // The process has just started. Misreading the kernel's clock would give years, or the machine's
+  // uptime.
   EXPECT_THAT(status, ::testing::ContainsRegex("Up: 0 hr 0[0-2] min"));
   const std::string flags = scheduler_->get("/flagz", token_).body;
   EXPECT_THAT(flags, HasSubstr("\nconfig=" + file_ + "\n"));
@@ -151,7 +153,7 @@ TEST_F(ConfigReloadIt, ReportsItsStateAndItsOptions) {
   EXPECT_THAT(flags, HasSubstr("\nlogging-format=text\n"));
 }
 
-TEST_F(ConfigReloadIt, PodsThatWaitAreTriedByTheNewConfiguration) {
+TEST_F(ConfigReloadIt, PendingPodsAreRetriedWithTheNewConfiguration) {
   createAll(cluster_, {nodeManifest("n1", "1", "8Gi")});
   createPods(1, "new", "second");
   createPods(1, "big", "stowage-scheduler", "2");
@@ -167,7 +169,7 @@ TEST_F(ConfigReloadIt, PodsThatWaitAreTriedByTheNewConfiguration) {
 
 TEST_F(ConfigReloadIt, ANewExtenderIsCalledAndFieldsThatNeedARestartAreNamed) {
   createAll(cluster_, {nodeManifest("n1", "4", "8Gi")});
-  // Nobody listens there.
+  // Nothing listens on the extender's port.
   change(std::string(kOurs) +
          "extenders:\n- urlPrefix: http://127.0.0.1:1\n  filterVerb: filter\n  httpTimeout: 1s\n"
          "leaderElection: {retryPeriod: 1s}\n");

@@ -1,5 +1,5 @@
-// A token that ends while the scheduler runs, on a real kube-apiserver: one story in the log, and
-// no restart once there is a new one.
+// Invalidates the token of a running scheduler on a real kube-apiserver. The scheduler must log the
+// problem once, and use a new token without a restart.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -22,7 +22,8 @@ constexpr const char* kHome = "stowage-system";
 class CredentialsIt : public ::testing::Test {
  protected:
   void SetUp() override {
-    cluster_.identity("stowage-scheduler");  // creates kHome and the account
+    // This creates the namespace kHome and the service account.
+    cluster_.identity("stowage-scheduler");
     ns_ = cluster_.namespaceForTest();
     createAll(cluster_, {nodeManifest("n1", "16", "64Gi")});
   }
@@ -36,7 +37,8 @@ class CredentialsIt : public ::testing::Test {
     EXPECT_EQ(done.exit_code, 0) << done.output;
     return done.output;
   }
-  // A token of the scheduler's account that ends with a Secret of that name, into the kubeconfig.
+  // Writes a new token for the scheduler's service account into the kubeconfig. The token is bound
+  // to `secret`, so deleting that Secret invalidates it.
   void giveToken(const std::string& secret) {
     kubectl({"create", "secret", "generic", secret, "-n", kHome});
     std::string token = kubectl({"create", "token", "stowage-scheduler", "-n", kHome,
@@ -82,7 +84,7 @@ TEST_F(CredentialsIt, AnExpiredTokenIsReportedOnceAndReplacedFromTheKubeconfig) 
   ASSERT_TRUE(waitFor([&] { return boundPods(cluster_, ns_) == 1; }, 20s));
 
   kubectl({"delete", "secret", "first-anchor", "-n", kHome});
-  // The server believes a token for a while, so several calls have to come.
+  // The API server caches a valid token for a while, so keep creating pods until a call is refused.
   ASSERT_TRUE(waitFor(
       [&] {
         createPod(pods++);
@@ -94,7 +96,7 @@ TEST_F(CredentialsIt, AnExpiredTokenIsReportedOnceAndReplacedFromTheKubeconfig) 
   EXPECT_THAT(ended, HasSubstr("replace it, and the program reads it again"));
 
   giveToken("second-anchor");
-  // The refused call may have been an event, which is not repeated.
+  // The refused call may have been an event, which is not retried, so cause another call.
   createPod(pods++);
   EXPECT_TRUE(waitFor([&] { return boundPods(cluster_, ns_) == static_cast<std::size_t>(pods); },
                       60s, 200ms))

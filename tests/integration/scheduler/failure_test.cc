@@ -1,6 +1,5 @@
-// What must hold when things break: the scheduler is killed, stopped, loses its lease, is given
-// nonsense, or the API server goes away. All on a real kube-apiserver; bindings are counted in its
-// audit log.
+// Tests the scheduler on a real kube-apiserver when it is killed, is stopped, loses its lease, is
+// misconfigured or loses the API server. Bindings are counted in the server's audit log.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/resource.h>
@@ -39,8 +38,8 @@ class SchedulerUnderFailure : public ::testing::Test {
     }
     createAll(cluster_, pods);
   }
-  // Every pod of the namespace was bound exactly once, by the server's own record: one success, or
-  // none and a call that lost its client (a killed scheduler) before it could be answered.
+  // Checks in the audit log that every pod of the namespace was bound exactly once. A pod may have
+  // no successful binding there if the scheduler was killed before the response to its request.
   void expectBoundExactlyOnce(std::size_t count) {
     ASSERT_EQ(boundPods(cluster_, ns_), count);
     std::size_t seen = 0;
@@ -52,12 +51,13 @@ class SchedulerUnderFailure : public ::testing::Test {
     }
     EXPECT_EQ(seen, count);
   }
-  // "" when nobody holds the lease.
+  // Returns the holder of the lease, or "" if there is none.
   std::string holder() {
     const Json lease = getObject(cluster_, {"lease", "stowage-scheduler", "-n", "kube-system"});
     return lease.is_object() ? lease["spec"].value("holderIdentity", "") : "";
   }
-  // The lease names this very process: an earlier test's holder may still stand in it.
+  // Checks that this process holds the lease, which may still name the scheduler of an earlier
+  // test.
   bool leads(SchedulerProcess& scheduler) {
     const std::string name = holder();
     return !name.empty() &&
@@ -69,12 +69,12 @@ class SchedulerUnderFailure : public ::testing::Test {
   std::string ns_;
 };
 
-TEST_F(SchedulerUnderFailure, KilledInABurstAndRestartedEveryPodIsBoundExactlyOnce) {
+TEST_F(SchedulerUnderFailure, EveryPodIsBoundExactlyOnceAfterACrashDuringABurst) {
   createNodes(6);
   auto first = std::make_unique<SchedulerProcess>(cluster_, SchedulerFlags{});
   ASSERT_TRUE(first->waitReady()) << first->process().log();
   const std::size_t before = bindingRecords(cluster_).size();
-  // Killed while pods are still being created: a third of them is bound or less.
+  // Kill the scheduler after about 60 bindings, while pods are still being created.
   std::jthread killer([&] {
     waitFor([&] { return bindingRecords(cluster_).size() >= before + 60; }, 60s, 20ms);
     first->process().signal(SIGKILL);
@@ -119,14 +119,14 @@ TEST_F(SchedulerUnderFailure, WithTwoReplicasTheSecondTakesOverWithin20SecondsOf
   RecordProperty(
       "handover_ms",
       static_cast<int>(std::chrono::duration_cast<std::chrono::milliseconds>(took).count()));
-  // At most 15 s of lease, 4.4 s until the standby looks again and 0.2 s; the rest is this test's
-  // own: creating 40 pods and asking for them.
+  // The takeover needs at most 15 s for the lease to expire, 4.4 s until the standby's next
+  // attempt, and another 0.2 s. The rest of the limit allows for creating and polling the 40 pods.
   EXPECT_LT(took, 23s);
   EXPECT_NE(holder(), first_holder);
   expectBoundExactlyOnce(80);
 }
 
-TEST_F(SchedulerUnderFailure, SigtermReleasesTheLeaseAndEndsWithZeroWithinThreeSeconds) {
+TEST_F(SchedulerUnderFailure, SigtermReleasesTheLeaseAndExitsWithZeroWithinThreeSeconds) {
   SchedulerFlags flags;
   flags.leader_elect = true;
   SchedulerProcess scheduler(cluster_, flags);
@@ -150,7 +150,7 @@ TEST_F(SchedulerUnderFailure, LeaderThatLosesItsLeaseExitsWithOne) {
       cluster_.kubectl({"delete", "lease", "stowage-scheduler", "-n", "kube-system"}).exit_code, 0);
 }
 
-TEST_F(SchedulerUnderFailure, ApiServerKilledAndRestartedOnTheSameDataNothingIsLost) {
+TEST_F(SchedulerUnderFailure, SchedulingResumesAfterTheApiServerRestarts) {
   createNodes(2);
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
@@ -163,14 +163,14 @@ TEST_F(SchedulerUnderFailure, ApiServerKilledAndRestartedOnTheSameDataNothingIsL
     more.push_back(podManifest(ns_, "q-" + std::to_string(i), "stowage-scheduler", "100m", "64Mi"));
   }
   createAll(cluster_, more);
-  // The reflector's wait between tries is at most 60 s (30 s and its jitter).
+  // The reflector waits at most 60 s between attempts (30 s plus jitter).
   EXPECT_TRUE(waitFor([&] { return boundPods(cluster_, ns_) == 20; }, 70s))
       << scheduler.process().log();
   expectBoundExactlyOnce(20);
 }
 
 // The API server answers 500, which does not say whether the pod is bound.
-TEST_F(SchedulerUnderFailure, APodShowsThatAWebhookForBindingsIsDown) {
+TEST_F(SchedulerUnderFailure, APodsConditionReportsAnUnreachableBindingWebhook) {
   createNodes(1);
   Json webhook = Json::parse(R"({"name": "down.example.test", "failurePolicy": "Fail",
     "sideEffects": "None", "admissionReviewVersions": ["v1"],
@@ -204,8 +204,8 @@ TEST_F(SchedulerUnderFailure, APodShowsThatAWebhookForBindingsIsDown) {
   EXPECT_TRUE(waitFor([&] { return boundPods(cluster_, ns_) == 1; }, 60s));
 }
 
-// Two that both take themselves for the only one, as without a lease.
-TEST_F(SchedulerUnderFailure, TwoOfOneNameWithoutALeaseBindEveryPodExactlyOnce) {
+// Without leader election, each of the two schedulers assumes that it is the only one.
+TEST_F(SchedulerUnderFailure, TwoReplicasWithoutLeaderElectionBindEveryPodExactlyOnce) {
   createNodes(4);
   SchedulerProcess one(cluster_, {});
   SchedulerProcess other(cluster_, {});
@@ -219,7 +219,8 @@ TEST_F(SchedulerUnderFailure, TwoOfOneNameWithoutALeaseBindEveryPodExactlyOnce) 
     if (pod.rfind(ns_ + "/", 0) == 0) conflicts += record.conflicts;
   }
   EXPECT_GT(conflicts, 0) << "they never met";
-  // Who came second takes over what the first did, and does not call the pod unschedulable.
+  // The scheduler that loses a race accepts the other's binding, and does not mark the pod as
+  // unschedulable.
   const std::string token = metricsToken(cluster_, ns_);
   for (const SchedulerProcess* scheduler : {&one, &other}) {
     EXPECT_TRUE(waitFor(
@@ -236,7 +237,7 @@ TEST_F(SchedulerUnderFailure, TwoOfOneNameWithoutALeaseBindEveryPodExactlyOnce) 
   }
 }
 
-TEST_F(SchedulerUnderFailure, WithoutFileDescriptorsTheSchedulerWaitsForThem) {
+TEST_F(SchedulerUnderFailure, TheSchedulerRecoversAfterRunningOutOfFileDescriptors) {
   createNodes(2);
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
@@ -261,7 +262,7 @@ struct Misuse {
   const char* says;
 };
 
-TEST_F(SchedulerUnderFailure, MisconfigurationEndsAtStartWithOneLineThatSaysWhatToDo) {
+TEST_F(SchedulerUnderFailure, AMisconfiguredSchedulerExitsAtStartupAndNamesTheCause) {
   const std::string binary = builtPath("cmd/scheduler/stowage-scheduler");
   const std::string kubeconfig = cluster_.identity("stowage-scheduler");
   ControlPlane::TempFile broken("profiles: [}\n");

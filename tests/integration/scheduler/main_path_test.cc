@@ -1,5 +1,5 @@
-// What a user sees first: pods are bound, refusals are said in kube-scheduler's words, what changes
-// in the cluster wakes what waits. All on a real kube-apiserver.
+// Tests basic scheduling on a real kube-apiserver: pods are bound, failures are reported with
+// kube-scheduler's messages, and changes in the cluster requeue pending pods.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -22,7 +22,8 @@ class SchedulerOnRealApi : public ::testing::Test {
  protected:
   void SetUp() override {
     ns_ = cluster_.namespaceForTest();
-    // Right after its own start the API server refuses everybody until it knows the roles.
+    // Ignore earlier audit entries, because a new API server refuses all requests until it has
+    // loaded the RBAC roles.
     audit_mark_ = auditMark(cluster_);
   }
   void TearDown() override {
@@ -47,7 +48,7 @@ class SchedulerOnRealApi : public ::testing::Test {
   std::size_t audit_mark_ = 0;
 };
 
-TEST_F(SchedulerOnRealApi, BindsItsPodsLeavesOthersAndSaysSoInEvents) {
+TEST_F(SchedulerOnRealApi, BindsOnlyItsOwnPodsAndRecordsScheduledEvents) {
   createAll(cluster_, {nodeManifest("n1", "4", "8Gi"), nodeManifest("n2", "4", "8Gi")});
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
@@ -98,7 +99,7 @@ TEST_F(SchedulerOnRealApi, AnUnschedulablePodIsReportedAndBoundOnANewNode) {
       << scheduler.process().log();
 }
 
-TEST_F(SchedulerOnRealApi, TooManyResourceClaimsAreRefusedByName) {
+TEST_F(SchedulerOnRealApi, APodWithTooManyResourceClaimsGetsAnErrorThatNamesTheField) {
   createAll(cluster_, {nodeManifest("n1", "4", "8Gi")});
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
@@ -116,7 +117,7 @@ TEST_F(SchedulerOnRealApi, TooManyResourceClaimsAreRefusedByName) {
   EXPECT_EQ(boundPods(cluster_, ns_), 0U);
 }
 
-TEST_F(SchedulerOnRealApi, TooManyAffinityTermsAreRejectedWithTheLimit) {
+TEST_F(SchedulerOnRealApi, APodWithOversizedAffinityGetsAnErrorThatStatesTheLimit) {
   createAll(cluster_, {nodeManifest("n1", "4", "8Gi")});
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
@@ -136,14 +137,15 @@ TEST_F(SchedulerOnRealApi, TooManyAffinityTermsAreRejectedWithTheLimit) {
               HasSubstr("more than 10000 entries in all lists together (this pod has 10001)"));
 }
 
-TEST_F(SchedulerOnRealApi, PodsThatWaitedBeforeItsStartAreTriedInTheOrderOfTheirCreation) {
+TEST_F(SchedulerOnRealApi, PodsPendingAtStartupAreTriedInCreationOrder) {
   createAll(cluster_, {nodeManifest("n1", "1", "8Gi")});
   createAll(cluster_, {podManifest(ns_, "b-older", "stowage-scheduler", "1", "64Mi")});
   const auto created = [&](const char* pod) {
     return getObject(cluster_, {"pod", pod, "-n", ns_})["metadata"]["creationTimestamp"];
   };
   const Json older = created("b-older");
-  // Times of creation are whole seconds: until there is a later one the pod is created again.
+  // Creation timestamps have whole seconds, so recreate the pod until its timestamp is the later
+  // one.
   ASSERT_TRUE(waitFor(
       [&] {
         createAll(cluster_, {podManifest(ns_, "a-younger", "stowage-scheduler", "1", "64Mi")});
@@ -160,7 +162,7 @@ TEST_F(SchedulerOnRealApi, PodsThatWaitedBeforeItsStartAreTriedInTheOrderOfTheir
   EXPECT_TRUE(getObject(cluster_, {"pod", "b-older", "-n", ns_})["spec"].contains("nodeName"));
 }
 
-// Pod number `i` of an application with the given part of a spec.
+// Returns pod number `i` of an application, with `field` of its spec set to `rule`.
 Json appPod(const std::string& ns, int i, const std::string& field, const Json& rule) {
   Json pod = podManifest(ns, "app-" + std::to_string(i), "stowage-scheduler", "100m", "64Mi");
   pod["metadata"]["labels"]["app"] = "db";
@@ -168,7 +170,7 @@ Json appPod(const std::string& ns, int i, const std::string& field, const Json& 
   return pod;
 }
 
-TEST_F(SchedulerOnRealApi, AntiAffinityKeepsOnePodPerHostAndSaysWhyItStops) {
+TEST_F(SchedulerOnRealApi, AntiAffinityAllowsOnePodPerNodeAndExplainsPendingPods) {
   createAll(cluster_, {nodeManifest("n1", "4", "8Gi"), nodeManifest("n2", "4", "8Gi")});
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
@@ -193,7 +195,7 @@ TEST_F(SchedulerOnRealApi, AntiAffinityKeepsOnePodPerHostAndSaysWhyItStops) {
       << scheduler.process().log();
 }
 
-TEST_F(SchedulerOnRealApi, SpreadConstraintsKeepTheSkew) {
+TEST_F(SchedulerOnRealApi, SpreadConstraintsLimitTheSkew) {
   createAll(cluster_, {nodeManifest("n1", "4", "8Gi"), nodeManifest("n2", "4", "8Gi")});
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
@@ -210,8 +212,9 @@ TEST_F(SchedulerOnRealApi, SpreadConstraintsKeepTheSkew) {
   EXPECT_EQ(on, (std::map<std::string, int>{{"n1", 3}, {"n2", 3}}));
 }
 
-// Profile with upstream's plugins: pods of a Service are spread without asking for it.
-TEST_F(SchedulerOnRealApi, PodsOfAServiceAreSpreadByDefaultInUpstreamsProfile) {
+// With kube-scheduler's default constraints, the pods of a Service are spread even if they have no
+// constraints of their own.
+TEST_F(SchedulerOnRealApi, PodsOfAServiceAreSpreadByTheDefaultConstraints) {
   createAll(
       cluster_,
       {nodeManifest("n1", "4", "8Gi"),
@@ -240,7 +243,7 @@ TEST_F(SchedulerOnRealApi, PodsOfAServiceAreSpreadByDefaultInUpstreamsProfile) {
   EXPECT_EQ(on, (std::map<std::string, int>{{"n1", 2}, {"n2", 2}, {"n3", 2}}));
 }
 
-TEST_F(SchedulerOnRealApi, GatedPodIsBoundWhenItsGatesGo) {
+TEST_F(SchedulerOnRealApi, GatedPodIsBoundWhenItsGatesAreRemoved) {
   createAll(cluster_, {nodeManifest("n1", "4", "8Gi")});
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
@@ -256,9 +259,9 @@ TEST_F(SchedulerOnRealApi, GatedPodIsBoundWhenItsGatesGo) {
       << scheduler.process().log();
 }
 
-TEST_F(SchedulerOnRealApi, NeverFillsANodeBeyondItsRoomWithForeignPodsThere) {
+TEST_F(SchedulerOnRealApi, DoesNotOvercommitANodeThatHasPodsOfAnotherScheduler) {
   createAll(cluster_, {nodeManifest("n1", "2", "8Gi"), nodeManifest("n2", "2", "8Gi")});
-  // A pod of nobody's scheduler, placed by hand: it counts all the same.
+  // The requests of a pod that another scheduler placed must count too.
   Json foreign = podManifest(ns_, "foreign", "somebody-else", "1500m", "64Mi");
   foreign["spec"]["nodeName"] = "n1";
   createAll(cluster_, {foreign});
@@ -281,7 +284,7 @@ TEST_F(SchedulerOnRealApi, NeverFillsANodeBeyondItsRoomWithForeignPodsThere) {
   EXPECT_TRUE(overcommittedNodes(cluster_).empty());
 }
 
-TEST_F(SchedulerOnRealApi, MetricsNeedATokenWithTheRight) {
+TEST_F(SchedulerOnRealApi, MetricsRequireAnAuthorizedToken) {
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
   EXPECT_EQ(scheduler.get("/livez").status, 200);
@@ -303,7 +306,7 @@ TEST_F(SchedulerOnRealApi, MetricsNeedATokenWithTheRight) {
                           "--clusterrole=metrics-" + ns_, "--serviceaccount=" + ns_ + ":reader"})
                 .exit_code,
             0);
-  // The refusal is cached for ten seconds at most.
+  // The scheduler caches the denial for at most ten seconds.
   EXPECT_TRUE(waitFor([&] { return scheduler.get("/metrics", token).status == 200; }, 20s, 500ms));
   EXPECT_TRUE(scheduler.metric("scheduler_pending_pods{queue=\"active\"}", token).has_value());
 

@@ -1,5 +1,5 @@
-// Preemption by the real binary on a real kube-apiserver. There is no kubelet: a victim with a
-// grace period stays, terminating, until the test removes it.
+// Tests preemption with the real scheduler on a real kube-apiserver. No kubelet runs, so a victim
+// with a grace period stays terminating until the test removes it.
 #include <arpa/inet.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -23,7 +23,7 @@ using namespace std::chrono_literals;
 
 constexpr const char* kUser = "stowage-scheduler";
 
-// Takes connections and never says a word.
+// Accepts TCP connections but never responds.
 class SilentListener {
  public:
   SilentListener() : fd_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)), port_(freePort()) {
@@ -67,7 +67,7 @@ class PreemptionOnRealApi : public ::testing::Test {
     if (!policy.empty()) made["preemptionPolicy"] = policy;
     return made;
   }
-  // A pod of another scheduler that is on a node already.
+  // Returns a pod of another scheduler that is already bound to `node`.
   [[nodiscard]] Json placed(const std::string& name, const std::string& node,
                             const std::string& cpu, int grace = 0) const {
     Json pod = podManifest(ns_, name, "somebody-else", cpu, "64Mi");
@@ -94,7 +94,7 @@ class PreemptionOnRealApi : public ::testing::Test {
     const Json found = pod(name);
     return found.is_object() && found["metadata"].contains("deletionTimestamp");
   }
-  // What a kubelet does once the containers have ended.
+  // Removes the pod, as a kubelet does after the containers have stopped.
   void finishTermination(const std::string& name) {
     const CommandResult done =
         cluster_.kubectl({"delete", "pod", name, "-n", ns_, "--force", "--grace-period=0",
@@ -120,7 +120,7 @@ class PreemptionOnRealApi : public ::testing::Test {
   std::size_t mark_ = 0;
 };
 
-TEST_F(PreemptionOnRealApi, AGracefulVictimIsNominatedForMarkedDeletedAndWaitedFor) {
+TEST_F(PreemptionOnRealApi, ThePreemptorIsNominatedAndWaitsForItsVictimToTerminate) {
   createAll(cluster_, {nodeManifest("n", "4", "8Gi"), placed("low", "n", "3", 30)});
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
@@ -143,7 +143,7 @@ TEST_F(PreemptionOnRealApi, AGracefulVictimIsNominatedForMarkedDeletedAndWaitedF
                       "0/1 nodes are available: 1 Insufficient cpu. preemption: found a potential "
                       "placement for pod on node n, preempting 1 victims"));
 
-  // The order on the server: nomination, mark, deletion.
+  // The scheduler must nominate the node, then set the victim's condition, and then delete it.
   const std::vector<PodWrite> written = writes();
   ASSERT_EQ(written.size(), 3U);
   EXPECT_EQ(written[0].verb + " " + written[0].pod + "/" + written[0].subresource,
@@ -164,7 +164,8 @@ TEST_F(PreemptionOnRealApi, AGracefulVictimIsNominatedForMarkedDeletedAndWaitedF
   EXPECT_EQ(events[0]["related"]["name"], "high");
   EXPECT_EQ(events[0]["reportingController"], "stowage-scheduler");
 
-  // The room is promised: a lower priority does not get it, neither before nor after.
+  // The nomination reserves the capacity, so a pod of lower priority gets it neither before nor
+  // after the victim is gone.
   createAll(cluster_, {wanting("low-too", "2", "")});
   ASSERT_TRUE(waitFor([&] { return !messageOf("low-too").empty(); }, 60s));
   finishTermination("low");
@@ -175,7 +176,7 @@ TEST_F(PreemptionOnRealApi, AGracefulVictimIsNominatedForMarkedDeletedAndWaitedF
 }
 
 TEST_F(PreemptionOnRealApi, BudgetsInfluencePreemptionAndDoNotPreventIt) {
-  // Without a disruption controller a budget allows nothing.
+  // No disruption controller runs, so the budget allows no disruptions.
   Json guarded = placed("guarded", "a", "3");
   guarded["metadata"]["labels"] = {{"app", "guarded"}};
   createAll(
@@ -212,7 +213,8 @@ TEST_F(PreemptionOnRealApi, WithPreemptionPolicyNeverNoPodIsEvicted) {
   EXPECT_TRUE(deleted().empty());
 }
 
-// The body that we send: the server must refuse it for a pod of another uid.
+// Sends the same DeleteOptions as the scheduler. The API server must refuse them if the UID
+// differs.
 TEST_F(PreemptionOnRealApi, APodWithAnotherUidIsNotEvicted) {
   createAll(cluster_, {nodeManifest("n", "4", "8Gi"), placed("successor", "n", "3")});
   const Json options = {{"apiVersion", "v1"},
@@ -230,8 +232,8 @@ TEST_F(PreemptionOnRealApi, AfterACrashDuringEvictionsTheNextSchedulerFinishesTh
   std::vector<Json> objects = {nodeManifest("n", "10100m", "64Gi")};
   for (int i = 0; i < 100; ++i) objects.push_back(placed("v" + std::to_string(i), "n", "100m"));
   createAll(cluster_, objects);
-  // The rate limit spreads the evictions over seconds, so the kill hits them on a busy machine,
-  // too.
+  // The rate limit spreads the evictions over several seconds, so that the kill interrupts them
+  // even on a busy machine.
   const ControlPlane::TempFile config(
       "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"
       "clientConnection: {qps: 20, burst: 20}\n");
@@ -250,7 +252,7 @@ TEST_F(PreemptionOnRealApi, AfterACrashDuringEvictionsTheNextSchedulerFinishesTh
   first.reset();
 
   SchedulerProcess second(cluster_, {});
-  // Deletions that were cut off may have been carried out by half; a kubelet would end those.
+  // An interrupted deletion may leave a pod terminating. Remove such pods, as a kubelet would.
   const auto bound = [&] {
     for (const Json& each : listObjects(cluster_, {"pods", "-n", ns_})) {
       if (each["metadata"].contains("deletionTimestamp")) {
@@ -260,13 +262,13 @@ TEST_F(PreemptionOnRealApi, AfterACrashDuringEvictionsTheNextSchedulerFinishesTh
     return nodeOf("high") == "n";
   };
   ASSERT_TRUE(waitFor(bound, 60s)) << second.process().log() << messageOf("high");
-  // 0.1 cpu was free and 9 are needed: 89 of 100 victims.
+  // The preemptor needs 9 CPUs and 0.1 is free, so 89 of the 100 pods are evicted.
   EXPECT_EQ(podsLeft(), 11U + 1U);
   EXPECT_TRUE(overcommittedNodes(cluster_).empty());
 }
 
-// A webhook that never answers holds the victim's mark back: the nomination stands, nothing else
-// has happened yet.
+// A webhook that never responds blocks the update of the victim's condition. So the scheduler is
+// killed after the nomination and before any other write.
 TEST_F(PreemptionOnRealApi, AfterACrashBetweenNominationAndEvictionTheNextSchedulerFinishesIt) {
   Json victim = placed("low", "n", "3");
   victim["metadata"]["labels"] = {{"it", "held-back"}};
@@ -294,7 +296,8 @@ TEST_F(PreemptionOnRealApi, AfterACrashBetweenNominationAndEvictionTheNextSchedu
   ASSERT_EQ(made.exit_code, 0) << made.output;
   auto first = std::make_unique<SchedulerProcess>(cluster_, SchedulerFlags{});
   ASSERT_TRUE(first->waitReady()) << first->process().log();
-  // The server takes a moment to know of the webhook: until a write to the victim hangs.
+  // The API server needs a moment to load the webhook, so wait until a write to the victim times
+  // out.
   ASSERT_TRUE(waitFor(
       [&] {
         return cluster_
@@ -320,7 +323,7 @@ TEST_F(PreemptionOnRealApi, AfterACrashBetweenNominationAndEvictionTheNextSchedu
   EXPECT_EQ(nodeOf("spared"), "n");
 }
 
-TEST_F(PreemptionOnRealApi, ANominationOfAnotherSchedulerKeepsItsRoom) {
+TEST_F(PreemptionOnRealApi, ANominationByAnotherSchedulerReservesCapacity) {
   createAll(cluster_, {nodeManifest("n", "4", "8Gi")});
   Json theirs = podManifest(ns_, "theirs", "somebody-else", "3", "64Mi");
   theirs["spec"]["priorityClassName"] = "it-mid";

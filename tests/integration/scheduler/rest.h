@@ -1,6 +1,6 @@
-// Rest: JSON over HTTPS to one API server as its administrator, on a connection that is kept. A
-// test makes hundreds of calls; a kubectl process for each would take most of the time.
-// Not thread safe.
+// Rest sends JSON requests to one API server as its administrator, over a persistent HTTPS
+// connection. A test makes hundreds of calls, and starting kubectl for each would take most of its
+// time. Not thread safe.
 #pragma once
 
 #include <memory>
@@ -25,7 +25,7 @@ class Rest {
   Rest& operator=(const Rest&) = delete;
 
   struct Answer {
-    int status = 0;  // 0: no answer
+    int status = 0;  // The status is 0 if there was no response.
     Json body;
     [[nodiscard]] bool ok() const { return status >= 200 && status < 300; }
   };
@@ -39,8 +39,8 @@ class Rest {
   std::unique_ptr<httplib::SSLClient> client_;
 };
 
-// "/api/v1/namespaces/NS/pods" of a kind, without a namespace when the kind has none. Ends the
-// program for a kind that is not in its table.
+// Returns a path such as "/api/v1/namespaces/NS/pods", and ignores `ns` for a cluster-scoped kind.
+// Aborts if the kind is not in the table in rest.cc.
 std::string collectionPath(const std::string& kind, const std::string& ns);
 std::string objectPath(const std::string& kind, const std::string& ns, const std::string& name);
 std::string apiVersionOf(const std::string& kind);

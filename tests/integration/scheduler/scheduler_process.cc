@@ -32,8 +32,8 @@ bool listenable(int port) {
 
 }  // namespace
 
-// Below the range that the kernel gives to outgoing connections (32768 and up): a port from there
-// could belong to any connection of the machine before the scheduler listens on it.
+// The port is below the kernel's ephemeral range (32768 and up). Otherwise any outgoing connection
+// could take it before the scheduler starts listening.
 int freePort() {
   static std::mt19937 random(std::random_device{}());
   for (int i = 0; i < 200; ++i) {

@@ -1,5 +1,5 @@
-// SchedulerProcess: the real stowage-scheduler binary, run as a user would, under its own
-// least-privilege identity, against the test program's control plane. Not thread safe.
+// SchedulerProcess runs the real stowage-scheduler binary against the test's control plane, with
+// the scheduler's own least-privilege identity. Not thread safe.
 #pragma once
 
 #include <chrono>
@@ -14,30 +14,33 @@
 namespace stowage::testing {
 
 struct SchedulerFlags {
-  std::string name = "stowage-scheduler";      // --scheduler-name; empty: as configured
-  std::string identity = "stowage-scheduler";  // user of the kubeconfig
-  std::string kubeconfig;                      // instead of that user's
+  // The value of --scheduler-name. If it is empty, the flag is omitted.
+  std::string name = "stowage-scheduler";
+  std::string identity = "stowage-scheduler";  // The scheduler authenticates as this user.
+  std::string kubeconfig;  // If set, this kubeconfig is used instead of `identity`.
   bool leader_elect = false;
-  bool verify_caches = true;  // recomputes every cached decision: slow, and right for small tests
+  // Recomputes every cached decision, which is too slow for large tests.
+  bool verify_caches = true;
   std::string lease_namespace = "kube-system";
   std::vector<std::string> extra;
 };
 
-// A program of ours that serves HTTPS on a port of 127.0.0.1.
+// A running Stowage program that serves HTTPS on 127.0.0.1.
 class ServerProcess {
  public:
   // Waits until /readyz answers 200.
   [[nodiscard]] bool waitReady(std::chrono::seconds limit = std::chrono::seconds(30));
-  // GET of a path on the HTTPS port; "" as body and 0 as status when there is no answer.
+  // The response to get(). If there was none, the status is 0 and the body is empty.
   struct Answer {
     int status = 0;
     std::string body;
   };
   [[nodiscard]] Answer get(const std::string& path, const std::string& bearer_token = {}) const;
-  // The value of a metric line that starts with `series` (name and labels), or nullopt.
+  // Returns the value of `series`, which is a metric name with its labels, or nullopt if it is
+  // absent.
   [[nodiscard]] std::optional<double> metric(const std::string& series,
                                              const std::string& token) const;
-  // Of all series of a family.
+  // Returns the sum of all series of a metric family.
   [[nodiscard]] double sum(const std::string& family, const std::string& token) const;
 
   [[nodiscard]] ChildProcess& process() { return *process_; }
@@ -46,8 +49,8 @@ class ServerProcess {
  protected:
   ServerProcess();
   ~ServerProcess() = default;
-  // `program`: "scheduler"; run with that kubeconfig, `flags` and those that all of them have, and
-  // with "NAME=value" added to its environment.
+  // Starts stowage-`program` with the kubeconfig, the listening address and `flags`. The entries of
+  // `environment` have the form "NAME=value".
   void run(ControlPlane& cluster, const std::string& program, const std::string& kubeconfig,
            const std::vector<std::string>& flags, const std::vector<std::string>& environment = {});
 
@@ -61,7 +64,7 @@ class SchedulerProcess final : public ServerProcess {
   SchedulerProcess(ControlPlane& cluster, const SchedulerFlags& flags);
 };
 
-// A TCP port of 127.0.0.1 that nobody listens on right now.
+// Returns a TCP port of 127.0.0.1 that is currently unused.
 int freePort();
 
 }  // namespace stowage::testing

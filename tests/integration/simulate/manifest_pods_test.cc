@@ -1,5 +1,5 @@
-// The pods and claims that `simulate -f` assumes for generated manifests are those that the real
-// API server and its controllers create.
+// For randomly generated manifests, checks that `simulate -f` predicts the pods and claims that a
+// real API server and its controllers create.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -72,7 +72,7 @@ constexpr const char* kProbes = R"(---
 
 class Generator {
  public:
-  // Its pods have the label app=NAME.
+  // Returns the manifest of a random workload whose pods have the label app=`name`.
   std::string workload(const std::string& name) {
     const std::string kind =
         pick({"Pod", "Deployment", "Deployment", "StatefulSet", "StatefulSet", "Job", "Job",
@@ -163,7 +163,7 @@ class Generator {
   base::Rng rng_{kSeed};
 };
 
-// All that scheduling reads, without names and hashes.
+// Serializes the fields that affect scheduling, without generated names and hashes.
 std::string comparable(kubeapi::Pod pod) {
   std::map<std::string, std::string> hashes;
   for (const char* key : {"pod-template-hash", "controller-revision-hash", "controller-uid"}) {
@@ -221,7 +221,7 @@ class ManifestPodsIt : public ::testing::Test {
     return made;
   }
 
-  // Names of the workloads whose controller has reported a refusal.
+  // Returns the names of the workloads that have a FailedCreate event.
   std::set<std::string> refusedByServer() {
     std::set<std::string> names;
     const std::string text =
@@ -236,7 +236,7 @@ class ManifestPodsIt : public ::testing::Test {
   testing::ControlPlane& server = testing::ControlPlane::instance();
 };
 
-TEST_F(ManifestPodsIt, AreThoseThatTheClusterCreates) {
+TEST_F(ManifestPodsIt, PredictedPodsAndClaimsMatchThoseOfARealCluster) {
   std::string namespaces;
   for (int i = 0; i < kNamespaces; ++i)
     namespaces +=
@@ -256,7 +256,8 @@ TEST_F(ManifestPodsIt, AreThoseThatTheClusterCreates) {
   const auto manifest = input::readManifest(text, "generated", input::manifestOptions(before));
   ASSERT_TRUE(manifest.has_value()) << manifest.error().message();
 
-  // Creation times have whole seconds, and admission plugins read from caches.
+  // Creation timestamps have whole seconds, so wait until a new storage class counts as newer. Then
+  // wait until the caches of the admission plugins have the new objects.
   const auto aged = *before.objects.all<kubeapi::StorageClass>().at(0)->meta.creation_time;
   ASSERT_TRUE(testing::waitFor([&] { return std::chrono::system_clock::now() > aged + 1s; }, 60s));
   kubectl({"create", "-f", "-"}, kOfManifest);
@@ -268,7 +269,7 @@ TEST_F(ManifestPodsIt, AreThoseThatTheClusterCreates) {
                probed.output.find("64Mi") != std::string::npos;
       },
       60s));
-  // It fails for the Pods that the server refuses.
+  // Ignore the exit code, because the server is expected to refuse some of the pods.
   const std::string created = server.kubectlWithInput({"create", "-f", "-"}, workloads).output;
 
   const auto name_of = [](const input::Workload& each) {

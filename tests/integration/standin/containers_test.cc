@@ -1,4 +1,4 @@
-// What pods may ask of the stand-in, each by a shell.
+// Tests the container features of the stand-in for the kubelet, with pods that run shell scripts.
 #include <gmock/gmock.h>
 
 #include <filesystem>
@@ -12,7 +12,8 @@ namespace {
 using ::testing::HasSubstr;
 using namespace std::chrono_literals;
 
-// Runs on until it is told to end, and says so. Its errors are what the shell says of its sleep.
+// This script prints "up", runs until SIGTERM, and then prints "told". It discards stderr, where
+// the shell reports the killed sleep.
 constexpr const char* kUntilTold =
     "exec 2>/dev/null; told=; trap 'told=yes; echo told' TERM; echo up;"
     "while test -z $told; do sleep 1000 & wait $!; done";
@@ -29,8 +30,8 @@ Json probe(const std::string& script) {
 
 class ContainersIt : public StandInWorld {
  protected:
-  // Without what a shell says of a job that ended by the signal that it got itself: it may or may
-  // not come to that.
+  // Returns the container's log without "Terminated", which the shell only sometimes prints when a
+  // signal kills its background job.
   std::string log(const std::string& container = "main") {
     const std::string said = "Terminated\n";
     std::string text = nodes().log(ns_, "pod", container);
@@ -42,7 +43,7 @@ class ContainersIt : public StandInWorld {
     const Json pod = get("pod", "pod");
     return pod["status"].value("containerStatuses", Json::array({Json::object()}))[number];
   }
-  // A pod of those containers, and a volume that they may share.
+  // Returns a pod with these containers and an emptyDir volume named "shared".
   Json sharing(const std::vector<Json>& containers) {
     const Json volume = {{"name", "shared"}, {"emptyDir", Json::object()}};
     return shellPod("pod", "",
@@ -56,7 +57,7 @@ class ContainersIt : public StandInWorld {
   }
 };
 
-TEST_F(ContainersIt, StartInTheirOrderAndSidecarsGoLast) {
+TEST_F(ContainersIt, ContainersStartInOrderAndSidecarsStopLast) {
   Json side = shared();
   side["restartPolicy"] = "Always";
   side["startupProbe"] = probe("test -e /shared/side");
@@ -64,7 +65,7 @@ TEST_F(ContainersIt, StartInTheirOrderAndSidecarsGoLast) {
                             std::string("echo main >> /shared/order; ") + kUntilTold +
                                 "; echo main over >> /shared/order",
                             shared())});
-  // The first fails once, and comes again.
+  // The first init container fails once and is restarted.
   pod["spec"]["initContainers"] = Json::array(
       {shell("first",
              "echo first >> /shared/order; test -e /shared/once || { touch /shared/once; exit 3; }",
@@ -84,15 +85,15 @@ TEST_F(ContainersIt, StartInTheirOrderAndSidecarsGoLast) {
   EXPECT_EQ(log("side"), "first\nfirst\nside\nlast\nmain\nmain over\n");
 }
 
-TEST_F(ContainersIt, RunAllPreStopHooksAtOnceAndThenEndInTheirOrder) {
+TEST_F(ContainersIt, PreStopHooksRunConcurrentlyAndThenContainersStopInOrder) {
   const auto hooked = [](const std::string& name, const std::string& hook) {
     Json more = shared();
     more["lifecycle"]["preStop"]["exec"]["command"] = {"sh", "-c", hook};
     return shell(name, std::string(kUntilTold) + "; echo " + name + " | tee -a /shared/order",
                  more);
   };
-  // The main container's hook ends only if the sidecar's runs meanwhile. It fails, which stops
-  // nothing.
+  // The main container's hook ends only if the sidecar's hook runs concurrently. It then fails,
+  // which must not block the termination.
   Json pod = sharing({hooked("main",
                              "until test -s /shared/order; do sleep 0.05; done;"
                              "echo main hook >> /shared/order; exit 1")});
@@ -108,7 +109,7 @@ TEST_F(ContainersIt, RunAllPreStopHooksAtOnceAndThenEndInTheirOrder) {
   EXPECT_EQ(log("first"), "up\ntold\nsecond hook\nmain hook\nmain\nsecond\n");
 }
 
-TEST_F(ContainersIt, GetSigtermWhenTheirHookOutlastsTheGracePeriod) {
+TEST_F(ContainersIt, SigtermIsSentIfAPreStopHookOutlastsTheGracePeriod) {
   Json endless;
   endless["lifecycle"]["preStop"]["exec"]["command"] = {"sleep", "1000"};
   Json asleep;
@@ -122,7 +123,7 @@ TEST_F(ContainersIt, GetSigtermWhenTheirHookOutlastsTheGracePeriod) {
   EXPECT_EQ(log() + log("other"), "up\ntold\nup\ntold\n");
 }
 
-TEST_F(ContainersIt, AreAskedByHttpBeforeTheyStop) {
+TEST_F(ContainersIt, AnHttpPreStopHookIsCalledOnDeletion) {
   Json asked;
   asked["env"] = Json::array(
       {{{"name", "IP"}, {"valueFrom", {{"fieldRef", {{"fieldPath", "status.podIP"}}}}}}});
@@ -141,7 +142,7 @@ TEST_F(ContainersIt, AreAskedByHttpBeforeTheyStop) {
   EXPECT_THAT(log(), HasSubstr("user 1234"));
 }
 
-TEST_F(ContainersIt, FollowTheirProbes) {
+TEST_F(ContainersIt, ProbesControlReadinessAndRestarts) {
   Json probed = shared();
   probed["readinessProbe"] = probe("test -e /shared/ready");
   probed["readinessProbe"]["failureThreshold"] = 1;
@@ -164,7 +165,7 @@ TEST_F(ContainersIt, FollowTheirProbes) {
   EXPECT_EQ(log(), "up\ntold\nup\n");
 }
 
-TEST_F(ContainersIt, AreRestartedAfterAFailure) {
+TEST_F(ContainersIt, AFailedContainerIsRestarted) {
   create(shellPod("pod", "echo once more; exit 7"));
   ASSERT_TRUE(waitFor([&] { return containerStatus().value("restartCount", 0) >= 2; }, 30s));
   EXPECT_TRUE(waitFor(
@@ -176,7 +177,7 @@ TEST_F(ContainersIt, AreRestartedAfterAFailure) {
   EXPECT_EQ(get("pod", "pod")["status"]["phase"], "Running");
 }
 
-TEST_F(ContainersIt, EndTheirPodWithRestartPolicyNever) {
+TEST_F(ContainersIt, WithRestartPolicyNeverTheExitCodeDecidesThePodPhase) {
   create(shellPod("pod", "exit 0", {{"spec", {{"restartPolicy", "Never"}}}}));
   EXPECT_TRUE(becomes("pod", "Succeeded"));
   create(shellPod("other", "exit 1", {{"spec", {{"restartPolicy", "Never"}}}}));
@@ -185,7 +186,7 @@ TEST_F(ContainersIt, EndTheirPodWithRestartPolicyNever) {
   EXPECT_TRUE(becomes("pod", "gone"));
 }
 
-TEST_F(ContainersIt, AreKilledAfterTheirGracePeriod) {
+TEST_F(ContainersIt, AContainerThatIgnoresSigtermIsKilledAfterTheGracePeriod) {
   create(shellPod("pod", "trap 'echo deaf' TERM; echo up; while :; do sleep 1000 & wait $!; done",
                   {{"spec", {{"terminationGracePeriodSeconds", 2}}}}));
   ASSERT_TRUE(waitFor([&] { return log() == "up\n"; }, 30s));
@@ -196,8 +197,8 @@ TEST_F(ContainersIt, AreKilledAfterTheirGracePeriod) {
   EXPECT_THAT(log(), HasSubstr("deaf"));
 }
 
-TEST_F(ContainersIt, AreRestartedWithANewImage) {
-  // It takes its time to end, and its pod changes meanwhile.
+TEST_F(ContainersIt, AnImageChangeRestartsTheContainerOnce) {
+  // The container delays its exit, so that the test can change the pod during the restart.
   Json main = shell("main",
                     "exec 2>/dev/null; told=; trap 'told=yes; echo told' TERM; echo up;"
                     "while test -z $told || ! test -e /shared/go; do sleep 0.1 & wait $!; done",
@@ -226,10 +227,11 @@ TEST_F(ContainersIt, AreRestartedWithANewImage) {
   EXPECT_NE(containerStatus()["imageID"], before["status"]["containerStatuses"][0]["imageID"]);
   askToGo("pod");
   ASSERT_TRUE(becomes("pod", "gone"));
-  EXPECT_EQ(log(), "up\ntold\nup\ntold\n");  // and not once more
+  // The label change must not have caused another restart.
+  EXPECT_EQ(log(), "up\ntold\nup\ntold\n");
 }
 
-TEST_F(ContainersIt, SeeTheirPodAndShowTokensOfIt) {
+TEST_F(ContainersIt, AProjectedVolumeProvidesPodLabelsAndAValidToken) {
   ASSERT_EQ(cluster_.kubectl({"create", "serviceaccount", "member", "-n", ns_}).exit_code, 0);
   const Json sources = Json::array(
       {{{"serviceAccountToken",
@@ -266,7 +268,7 @@ TEST_F(ContainersIt, SeeTheirPodAndShowTokensOfIt) {
       [&] { return textOf(nodes().path(uid, "about", "labels")) == "color=\"blue\""; }, 10s));
 }
 
-TEST_F(ContainersIt, ReadSecretsAndSeeThemChange) {
+TEST_F(ContainersIt, ASecretVolumeIsUpdatedWhenTheSecretChanges) {
   const auto secret = [&](const std::string& color) {
     return Json({{"apiVersion", "v1"},
                  {"kind", "Secret"},
@@ -290,7 +292,7 @@ TEST_F(ContainersIt, ReadSecretsAndSeeThemChange) {
   EXPECT_TRUE(waitFor([&] { return textOf(nodes().path(uid, "secret", "wall")) == "blue"; }, 10s));
 }
 
-TEST_F(ContainersIt, FailWithAReasonIfResourcesAreMissing) {
+TEST_F(ContainersIt, APodWithAnUnsupportedHookFailsWithAReason) {
   const Json more =
       shell("main", "true", {{"lifecycle", {{"postStart", {{"sleep", {{"seconds", 1}}}}}}}});
   create(shellPod("pod", "", {{"spec", {{"containers", Json::array({more})}}}}));

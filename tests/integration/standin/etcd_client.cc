@@ -12,7 +12,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-// The gateway has bytes in base64.
+// etcd's JSON gateway encodes bytes as base64.
 std::string encoded(const std::string& text) {
   std::string out(4 * ((text.size() + 2) / 3) + 1, '\0');
   const int size = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data()),

@@ -1,5 +1,6 @@
-// Keys of an etcd, over its JSON gateway (etcd's api/etcdserverpb/rpc.proto says which path is
-// which call). Reads and writes are linearizable. Thread safe: nothing is kept.
+// EtcdClient calls etcd's JSON gateway, whose paths are listed in etcd's
+// api/etcdserverpb/rpc.proto. Reads and writes are linearizable. Thread safe, because it keeps no
+// connection.
 #pragma once
 
 #include <optional>
@@ -10,7 +11,8 @@ namespace stowage::testing {
 
 class EtcdClient {
  public:
-  // PEM files; without them it speaks plain HTTP. Any server's certificate is taken.
+  // The paths of PEM files. If they are empty, the client uses plain HTTP. The client never
+  // verifies the server's certificate.
   struct Certificate {
     std::string cert_file;
     std::string key_file;
@@ -18,27 +20,29 @@ class EtcdClient {
   explicit EtcdClient(std::string address, Certificate certificate = {})
       : address_(std::move(address)), certificate_(std::move(certificate)) {}
 
-  // True: acknowledged. False: refused, or nobody knows.
+  // Returns true if etcd acknowledged the write. After false, the write may still have been
+  // applied.
   [[nodiscard]] bool put(const std::string& key, const std::string& value) const;
-  // nullopt: no answer; "" when there is no such key.
+  // Returns "" if the key does not exist, and nullopt if the request fails.
   [[nodiscard]] std::optional<std::string> get(const std::string& key) const;
   struct Pair {
     std::string key;
     std::string value;
   };
-  // All keys that begin with `prefix`; nullopt: no answer.
+  // Returns all keys that begin with `prefix`, or nullopt if the request fails.
   [[nodiscard]] std::optional<std::vector<Pair>> list(const std::string& prefix) const;
-  // Whether it leads its cluster; false without an answer.
+  // Returns whether this member is the leader, or false if the request fails.
   [[nodiscard]] bool leads() const;
   struct Member {
-    std::string id;        // never given again
-    std::string name;      // "" until it has been up
-    std::string peer_url;  // the first
+    std::string id;        // etcd never reuses an ID.
+    std::string name;      // Empty until the member has started once.
+    std::string peer_url;  // The first of the member's peer URLs.
     bool learner = false;
   };
-  // As the leader knows them; empty without an answer, which learners do not give.
+  // Returns the leader's member list. The list is empty if the request fails, as it does on a
+  // learner.
   [[nodiscard]] std::vector<Member> members() const;
-  // Names of the voting members; empty without an answer.
+  // Returns the names of the voting members, or an empty list if the request fails.
   [[nodiscard]] std::vector<std::string> voters() const;
 
  private:

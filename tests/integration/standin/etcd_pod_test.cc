@@ -1,5 +1,5 @@
-// A pod with the real etcd: it is ready when etcd says so, ends with grace, comes back with its
-// data, and goes and comes with its node.
+// Runs a real etcd in a pod on a stand-in node, and tests readiness, graceful termination,
+// persistent data and node failures.
 #include <gmock/gmock.h>
 
 #include "integration/standin/etcd_client.h"
@@ -32,7 +32,7 @@ class EtcdPodIt : public StandInWorld {
               {"accessModes", {"ReadWriteOnce"}},
               {"resources", {{"requests", {{"storage", "1Gi"}}}}}}}});
   }
-  // Its URLs are names, so it starts only where names resolve.
+  // etcd's URLs contain host names, so it starts only if the stand-in resolves them.
   void createEtcd(const std::string& node) {
     const std::string host = "http://$(NAME).db." + ns_ + ".svc:";
     const auto field = [](const char* name, const char* path) {
@@ -83,13 +83,13 @@ TEST_F(EtcdPodIt, StopsGracefullyAndRestartsWithItsData) {
   EXPECT_EQ(client().get("key"), "value");
 }
 
-TEST_F(EtcdPodIt, FollowsItsNode) {
+TEST_F(EtcdPodIt, StopsWhenItsNodeDiesAndRestartsWhenTheNodeReturns) {
   createEtcd("node-0");
   ASSERT_TRUE(client().put("key", "value"));
   const EtcdClient before = client();
   nodes().kill("node-0");
   EXPECT_EQ(before.get("key"), std::nullopt);
-  EXPECT_TRUE(is("db-0", "ready"));  // nobody has told otherwise
+  EXPECT_TRUE(is("db-0", "ready"));  // The status is stale, because the dead node cannot update it.
   nodes().restore("node-0");
   ASSERT_TRUE(waitFor(
       [&] {
@@ -101,14 +101,14 @@ TEST_F(EtcdPodIt, FollowsItsNode) {
   EXPECT_EQ(client().get("key"), "value");
 }
 
-TEST_F(EtcdPodIt, RunsOnASilentNodeUntilTheNodeReturns) {
+TEST_F(EtcdPodIt, ADeletedPodRunsOnAPartitionedNodeUntilTheNodeReconnects) {
   createEtcd("node-0");
   const EtcdClient there = client();
   nodes().partition("node-0");
   askToGo("db-0");
   ASSERT_TRUE(there.put("key", "value"));
-  // As it is after a node was declared lost: its successor may run already when the node comes
-  // back.
+  // Force-delete the pod, as happens when a node is declared lost. Its process keeps running until
+  // the node reconnects.
   ASSERT_EQ(cluster_.kubectl({"delete", "pod", "db-0", "-n", ns_, "--force", "--grace-period=0"})
                 .exit_code,
             0);

@@ -1,7 +1,7 @@
-// StandIn: nodes whose pods run as processes of this machine (tests/controlplane/standin, which
-// says what it needs and how it differs from a kubelet). It is built by the first one; a failure to
-// build or start it ends the test program with a message. All processes end with the object, or
-// with the test program. Not thread safe. Ownership: the control plane outlives it.
+// StandIn provides nodes whose pods run as local processes. tests/controlplane/standin describes
+// its requirements and how it differs from a kubelet. The first instance builds that program, and a
+// failure to build or start it ends the test program. All processes end with this object or with
+// the test program. The control plane must outlive this object. Not thread safe.
 #pragma once
 
 #include <map>
@@ -16,26 +16,26 @@ namespace stowage::testing {
 
 class StandIn {
  public:
-  // "NAME[,LABEL=VALUE...]" of each node, and the programs of each image.
+  // Images maps each image name to its programs. Each of `nodes` is "NAME[,LABEL=VALUE...]".
   using Images = std::map<std::string, std::vector<std::string>>;
   StandIn(ControlPlane& cluster, const std::vector<std::string>& nodes, const Images& images);
   ~StandIn();
   StandIn(const StandIn&) = delete;
   StandIn& operator=(const StandIn&) = delete;
 
-  // The node's processes end and it falls silent; both have happened when it returns.
+  // Kills the node's processes and stops its heartbeats. Returns after both have happened.
   void kill(const std::string& node) { send(node, "kill"); }
-  // Its processes run on, and it hears and says nothing.
+  // Disconnects the node from the API server, while its processes keep running.
   void partition(const std::string& node) { send(node, "partition"); }
   void restore(const std::string& node) { send(node, "restore"); }
 
-  // Addresses of a name, as pods of the namespace see it.
+  // Resolves a host name as a pod in the namespace would.
   [[nodiscard]] std::vector<std::string> resolve(const std::string& ns,
                                                  const std::string& name) const;
-  // What a container has written so far, over all its restarts.
+  // Returns the container's output, including that from before any restarts.
   [[nodiscard]] std::string log(const std::string& ns, const std::string& pod,
                                 const std::string& container) const;
-  // A file of one of those volumes of a pod that go with it.
+  // Returns the local path of a file in one of the pod's ephemeral volumes.
   [[nodiscard]] std::string path(const std::string& pod_uid, const std::string& volume,
                                  const std::string& file) const;
 
@@ -47,13 +47,13 @@ class StandIn {
   std::unique_ptr<ChildProcess> process_;
 };
 
-// "" when there is no such file.
+// Returns the file's contents, or "" if it does not exist.
 std::string textOf(const std::string& path);
 
-// The binary that the control plane itself uses.
+// Returns the path of the etcd binary that the control plane uses.
 std::string etcdProgram();
 
-// A StorageClass (and its manifest's name) whose claims get folders that all nodes see.
+// The manifest of the StorageClass "folders", whose volumes are directories that all nodes share.
 inline constexpr const char* kFolders = R"({"apiVersion":"storage.k8s.io/v1","kind":"StorageClass",
   "metadata":{"name":"folders"},"provisioner":"standin.stowage.dev"})";
 

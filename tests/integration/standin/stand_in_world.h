@@ -1,5 +1,5 @@
-// StandInWorld: a fixture with a control plane, the binder of volumes, and a stand-in for two
-// nodes. Pods are given their node by the test.
+// StandInWorld is a fixture with a control plane, the persistent volume binder and two stand-in
+// nodes. No scheduler runs, so tests set nodeName themselves.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -19,16 +19,17 @@ class StandInWorld : public ::testing::Test {
 
   static StandIn& nodes();
 
-  // A pod of node-0 with one container of image "shell" that runs `script`, changed by `patch` (RFC
-  // 7386).
+  // Returns a pod on node-0 whose only container runs `script`. `patch` is a JSON Merge Patch (RFC
+  // 7386) for the pod.
   [[nodiscard]] Json shellPod(const std::string& name, const std::string& script,
                               const Json& patch = Json::object()) const;
   void create(const Json& object) { createAll(cluster_, {object}); }
   Json get(const std::string& plural, const std::string& name);
-  // Waits until the pod is (not) ready, has that phase, or is gone.
+  // Waits until the pod is in the state `what`: "ready", "not ready", "gone" or the name of a
+  // phase.
   [[nodiscard]] bool becomes(const std::string& pod, const std::string& what);
   [[nodiscard]] bool is(const std::string& pod, const std::string& what);
-  // Without waiting for its end.
+  // Deletes the pod without waiting for it to terminate.
   void askToGo(const std::string& pod);
 
   ControlPlane& cluster_ = ControlPlane::instance();

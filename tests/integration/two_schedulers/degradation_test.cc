@@ -1,4 +1,4 @@
-// A right that is missing turns off what needs it, by name, and nothing else.
+// If the scheduler lacks a permission, it must disable and report only the feature that needs it.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -18,7 +18,7 @@ class Degradation : public ::testing::Test {
  protected:
   void SetUp() override {
     ns_ = cluster_.namespaceForTest();
-    (void)cluster_.identity("stowage-scheduler");  // its role is there from now on
+    (void)cluster_.identity("stowage-scheduler");  // This creates the scheduler's ClusterRole.
     const Json high = {{"apiVersion", "scheduling.k8s.io/v1"},
                        {"kind", "PriorityClass"},
                        {"metadata", {{"name", "degradation-high"}}},
@@ -95,7 +95,7 @@ TEST_F(Degradation, WithoutPermissionForBudgetsOnlyPreemptionStops) {
   EXPECT_TRUE(waitFor(
       [&] { return leaseEvents("FeatureDegraded", "poddisruptionbudgets") == before + 1; }, 20s));
 
-  // Given back, the feature returns by itself.
+  // When the permission is restored, preemption resumes without a restart.
   putRole(role_);
   ASSERT_TRUE(waitFor(
       [&] { return verbose(scheduler).find("[!]preemption degraded") == std::string::npos; }, 90s,
@@ -141,7 +141,7 @@ TEST_F(Degradation, WithoutPermissionForStorageOnlyPodsWithVolumesWait) {
   EXPECT_THAT(verbose(scheduler), Not(HasSubstr("[-]")));
 }
 
-// A watch outlives its right until it ends, here with the API server.
+// An open watch keeps working after its permission is revoked, so the test restarts the API server.
 TEST_F(Degradation, ARevokedPermissionIsReportedUntilItReturns) {
   createAll(cluster_, {nodeManifest("n1", "4", "8Gi")});
   SchedulerProcess scheduler(cluster_, {});
@@ -156,7 +156,7 @@ TEST_F(Degradation, ARevokedPermissionIsReportedUntilItReturns) {
   EXPECT_THAT(verbose(scheduler), HasSubstr("resource \"nodes\""));
   const std::string token = metricsToken(cluster_, ns_);
   EXPECT_EQ(scheduler.metric("stowage_feature_degraded{feature=\"scheduling-nodes\"}", token), 1);
-  // What is known goes on: a replica that is not ready would help nobody.
+  // The scheduler stays ready and keeps using the nodes that it already knows.
   EXPECT_EQ(scheduler.get("/readyz").status, 200);
   createAll(cluster_, {podManifest(ns_, "known", "stowage-scheduler", "3", "64Mi"),
                        nodeManifest("n2", "4", "8Gi")});
@@ -171,7 +171,7 @@ TEST_F(Degradation, ARevokedPermissionIsReportedUntilItReturns) {
   EXPECT_EQ(scheduler.metric("stowage_feature_degraded{feature=\"scheduling-nodes\"}", token), 0);
 }
 
-// Profiles with upstream's default constraints are the only ones that look at Services.
+// Only profiles with kube-scheduler's default spread constraints need to read Services.
 TEST_F(Degradation, WithoutPermissionForServicesPodsAreSpreadByTheirControllers) {
   takeRightsTo("services");
   const std::size_t before = leaseEvents("FeatureDegraded", "services");

@@ -1,8 +1,8 @@
-// Stowage and the real kube-scheduler on one cluster, both placing, evicting and losing pods at the
-// same time. Each decides on what it has seen, so two binds to one node can cross on their way;
-// what must not happen is that ours fills a node with what it could have known. The API server's
-// audit log is played back to see who filled which node, and when. STOWAGE_SOAK_SECONDS: how long
-// (default 20).
+// Runs Stowage and the real kube-scheduler in one cluster while pods are created, preempted and
+// deleted. Two concurrent bindings can overcommit a node, because neither scheduler has seen the
+// other's yet. But Stowage must never overcommit a node by ignoring a binding that it had time to
+// see. The test replays the API server's audit log to check this. STOWAGE_SOAK_SECONDS sets the
+// duration (default 20).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -27,8 +27,8 @@ constexpr const char* kOurs = "stowage-scheduler";
 constexpr const char* kTheirs = "default-scheduler";
 constexpr std::int64_t kNodeMilli = 4000;
 constexpr int kNodes = 6;
-// What was answered this long before our bind was asked for must have been seen: far more than a
-// watch takes on two busy cores.
+// Stowage must have seen every binding that completed this long before its own request. That is far
+// more than the delay of a watch on two busy cores.
 constexpr std::int64_t kMustHaveSeenUs = 1'000'000;
 
 std::chrono::seconds soakTime() {
@@ -36,13 +36,15 @@ std::chrono::seconds soakTime() {
   return std::chrono::seconds(text == nullptr || *text == 0 ? 20 : std::atoi(text));
 }
 
-// Plays the history back and judges every bind of ours that left its node over its room.
+// Replays the bindings and deletions, and decides for each of Stowage's bindings that overcommitted
+// a node whether a race excuses it.
 class Playback {
  public:
   explicit Playback(std::map<std::string, std::int64_t> milli) : milli_(std::move(milli)) {}
 
   void play(std::vector<Placement> history) {
-    // A pod is gone from the moment that its deletion was asked for: never later than it was.
+    // A pod counts as deleted from the time of the request, so the replay never overestimates
+    // usage.
     std::stable_sort(history.begin(), history.end(),
                      [](const Placement& a, const Placement& b) { return timeOf(a) < timeOf(b); });
     for (const Placement& one : history) {
@@ -56,12 +58,13 @@ class Playback {
     }
   }
 
-  std::map<std::string, int> bound;        // by user
-  std::map<std::string, int> times_bound;  // by pod
-  int crossed = 0;                         // binds of ours that met one of theirs on the way
-  std::int64_t oldest_unseen_us = 0;       // of theirs, when ours was asked for
+  std::map<std::string, int> bound;        // The number of bindings by each user.
+  std::map<std::string, int> times_bound;  // The number of bindings of each pod.
+  int crossed = 0;  // The number of Stowage's bindings that raced with one of kube-scheduler's.
+  // The greatest age of a binding by kube-scheduler that Stowage missed in such a race.
+  std::int64_t oldest_unseen_us = 0;
   std::vector<std::string> ours_to_blame;
-  int theirs_over = 0;  // binds of theirs onto a node that was full
+  int theirs_over = 0;  // The number of kube-scheduler's bindings that overcommitted a node.
 
  private:
   struct Held {
@@ -85,14 +88,16 @@ class Playback {
       sum += held.milli;
       if (held.user != kOurs) foreign.push_back(held);
     }
-    // A deletion that was asked for before the bind was answered: the pod is gone with it.
+    // If the pod's deletion was requested before the binding completed, the pod never occupies the
+    // node.
     if (!leaving_.contains(one.pod)) pods[one.pod] = {milli_[one.pod], one.user, one.answered_us};
     if (sum <= kNodeMilli) return;
     if (one.user != kOurs) {
       ++theirs_over;
       return;
     }
-    // Had the newest of theirs not been seen, how old was the oldest of those that matter?
+    // Discount kube-scheduler's bindings, newest first, until the pod fits. The last one discounted
+    // is the oldest binding that Stowage must have missed.
     std::sort(foreign.begin(), foreign.end(),
               [](const Held& a, const Held& b) { return a.answered_us > b.answered_us; });
     std::int64_t without = sum;
@@ -113,7 +118,7 @@ class Playback {
     }
   }
 
-  std::map<std::string, std::int64_t> milli_;  // by pod
+  std::map<std::string, std::int64_t> milli_;  // The CPU request of each pod, in millicores.
   std::map<std::string, std::map<std::string, Held>> nodes_;
   std::set<std::string> leaving_;
 };
@@ -172,7 +177,7 @@ class TwoSchedulers : public ::testing::Test {
         "delete",           "pods",   "-n", ns_, "--ignore-not-found", "--wait=false",
         "--grace-period=0", "--force"};
     while (live_.size() > 50) {
-      // Mostly the old ones, some that have hardly come.
+      // Usually delete the oldest pod, but sometimes a random one, which may be very new.
       const std::size_t at = random_() % 4 == 0 ? random_() % live_.size() : 0;
       leaving.push_back(live_[at]);
       live_.erase(live_.begin() + static_cast<std::ptrdiff_t>(at));
@@ -181,7 +186,8 @@ class TwoSchedulers : public ::testing::Test {
     const CommandResult done = cluster_.kubectl(leaving);
     ASSERT_EQ(done.exit_code, 0) << done.output;
   }
-  // The scheduler's own count of pods on nodes, by its metric, against the API server's.
+  // Returns whether the scheduler's cache holds as many bound pods as the API server, and no
+  // assumed pods.
   bool viewIsRepaired(SchedulerProcess& scheduler, const std::string& token) {
     const auto counted = scheduler.metric("scheduler_cache_size{type=\"pods\"}", token);
     const auto assumed = scheduler.metric("scheduler_cache_size{type=\"assumed_pods\"}", token);
@@ -198,7 +204,8 @@ class TwoSchedulers : public ::testing::Test {
   std::mt19937 random_{20261126};
   int next_ = 0;
   std::deque<std::string> live_;
-  std::map<std::string, std::int64_t> milli_;  // by "ns/pod"
+  // The CPU request of each pod in millicores, keyed by "namespace/name".
+  std::map<std::string, std::int64_t> milli_;
 };
 
 TEST_F(TwoSchedulers, StowageDoesNotOvercommitANodeThatAnotherSchedulerFills) {

@@ -1,6 +1,6 @@
-// The metrics of kube-scheduler itself, scraped after it has placed, refused and preempted, beside
-// those of stowage-scheduler after the same: families of one name have the same type, labels and
-// buckets, and what only kube-scheduler has is on docs/reference/metrics.md.
+// Compares the metrics of kube-scheduler and stowage-scheduler after each has bound, rejected and
+// preempted pods. Families with the same name must have the same type, labels and buckets. Families
+// that only kube-scheduler has must be listed in docs/reference/metrics.md.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -27,7 +27,7 @@ class KubeScheduler final : public ServerProcess {
                   "--kubeconfig=" + cluster.kubeSchedulerKubeconfig(),
                   "--authentication-kubeconfig=" + cluster.kubeSchedulerKubeconfig(),
                   "--authorization-kubeconfig=" + cluster.kubeSchedulerKubeconfig(),
-                  // Off by default in 1.36, and its families with it.
+                  // In 1.36 this gate is off by default, which hides its metrics.
                   "--feature-gates=SchedulerAsyncAPICalls=true"},
                  cluster.logDir() + "/kube-scheduler.log") {}
   [[nodiscard]] std::string log() const { return process_.log(); }
@@ -48,7 +48,8 @@ class KubeScheduler final : public ServerProcess {
 struct Family {
   std::string type;
   std::set<std::string> labels;
-  std::set<std::string> bounds;  // as they are written: that is what queries name
+  // Bucket bounds are compared as text, because queries match the label `le` as text.
+  std::set<std::string> bounds;
   friend bool operator==(const Family&, const Family&) = default;
   friend void PrintTo(const Family& family, std::ostream* out) {
     *out << family.type << ", labels " << ::testing::PrintToString(family.labels) << ", le "
@@ -57,7 +58,8 @@ struct Family {
 };
 using Families = std::map<std::string, Family>;
 
-// Labels of `series`, "name{a="1",b="2"} 3"; no value has a quotation mark in it.
+// Reads the labels of a line such as `name{a="1",b="2"} 3`. Values must not contain quotation
+// marks.
 void readLabels(const std::string& series, Family& family) {
   std::size_t at = series.find('{');
   while (at != std::string::npos && series[at] != '}') {
@@ -91,7 +93,8 @@ Families familiesIn(const std::string& page) {
   return families;
 }
 
-// What docs/reference/metrics.md says that only kube-scheduler has: names, or prefixes and a star.
+// Returns whether docs/reference/metrics.md lists the family as one that only kube-scheduler has,
+// either by its name or by a prefix that ends in "*".
 bool isToldToBeMissing(const std::string& family) {
   std::ifstream file(sourcePath("docs/reference/metrics.md"));
   const std::string page{std::istreambuf_iterator<char>(file), {}};
@@ -109,7 +112,8 @@ bool isToldToBeMissing(const std::string& family) {
 
 class UpstreamMetrics : public ::testing::Test {
  protected:
-  static void SetUpTestSuite() { unsetenv("K8S"); }  // the families are those of one version
+  // Use the default Kubernetes version, because metric families differ between versions.
+  static void SetUpTestSuite() { unsetenv("K8S"); }
   void SetUp() override {
     ns_ = cluster_.namespaceForTest();
     createAll(cluster_, {nodeManifest("default-scheduler", "1", "4Gi"),
@@ -124,7 +128,7 @@ class UpstreamMetrics : public ::testing::Test {
     (void)cluster_.kubectl({"delete", "priorityclass", ns_});
   }
 
-  // For that scheduler, and the node that is named after it.
+  // Returns a pod for `scheduler` that selects the node with the same name as that scheduler.
   Json pod(const std::string& scheduler, const std::string& name, const char* cpu) {
     Json pod = podManifest(ns_, name + "-" + scheduler, scheduler, cpu, "1Mi");
     pod["spec"]["nodeSelector"] = {{"kubernetes.io/hostname", scheduler}};
@@ -137,7 +141,7 @@ class UpstreamMetrics : public ::testing::Test {
         30s))
         << pod;
   }
-  // One is placed, one makes room for itself, and one finds none.
+  // Makes the scheduler bind one pod, preempt it for a second pod, and reject a third.
   void letPlace(const std::string& scheduler) {
     createAll(cluster_, {pod(scheduler, "low", "800m")});
     awaitBound("low-" + scheduler);
@@ -148,7 +152,8 @@ class UpstreamMetrics : public ::testing::Test {
     EXPECT_TRUE(waitFor(
         [&] { return scheduledCondition(cluster_, ns_, "giant-" + scheduler).is_object(); }, 30s));
   }
-  // More of what both measure only now and then: decisions, and events while a pod waits.
+  // Creates and deletes more pods, because both schedulers only sample the durations of plugins and
+  // queueing hints.
   void letPassBy(const std::string& scheduler, int turn) {
     std::vector<Json> pods;
     std::vector<std::string> leaving = {"delete", "pods", "-n", ns_, "--grace-period=0", "--force"};
@@ -166,7 +171,7 @@ class UpstreamMetrics : public ::testing::Test {
   std::string ns_;
 };
 
-TEST_F(UpstreamMetrics, HaveTheSameTypesLabelsAndBucketsHere) {
+TEST_F(UpstreamMetrics, TypesLabelsAndBucketsMatchKubeScheduler) {
   const KubeScheduler theirs(cluster_);
   SchedulerFlags flags;
   flags.leader_elect = true;
@@ -192,7 +197,7 @@ TEST_F(UpstreamMetrics, HaveTheSameTypesLabelsAndBucketsHere) {
     if (const auto same = stowage.find(name); same != stowage.end()) {
       EXPECT_EQ(same->second, family) << name;
     } else if (name == "rest_client_rate_limiter_duration_seconds") {
-      continue;  // it begins here when a limit is set
+      continue;  // Stowage exports this family only if a rate limit is set.
     } else if (name.starts_with("scheduler_") || name.starts_with("rest_client_")) {
       EXPECT_TRUE(isToldToBeMissing(name))
           << name << " is neither here nor on docs/reference/metrics.md";
@@ -202,12 +207,12 @@ TEST_F(UpstreamMetrics, HaveTheSameTypesLabelsAndBucketsHere) {
   for (const auto& [name, family] : stowage) {
     if (name.starts_with("scheduler_") && !upstream.contains(name)) not_compared.push_back(name);
   }
-  // It begins with the first volume that cannot be bound.
+  // kube-scheduler exports this family only after it has failed to bind a volume.
   EXPECT_THAT(not_compared, UnorderedElementsAre("scheduler_volume_scheduling_stage_error_total"));
 }
 
-// That the table of feature gates is right (lib/config/feature_gates.def).
-TEST_F(UpstreamMetrics, ShowTheSameFeatureGates) {
+// Verifies the table of feature gates in lib/config/feature_gates.def.
+TEST_F(UpstreamMetrics, FeatureGatesMatchKubeScheduler) {
   const KubeScheduler theirs(cluster_);
   SchedulerFlags flags;
   flags.extra = {"--feature-gates=SchedulerAsyncAPICalls=true"};

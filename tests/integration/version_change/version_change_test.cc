@@ -1,5 +1,5 @@
-// An API server that is upgraded from Kubernetes 1.36 to 1.37 under a running scheduler: it does
-// not restart, loses no pod, and decides as kube-scheduler 1.37 from then on.
+// Upgrades the API server from Kubernetes 1.36 to 1.37 while the scheduler runs. The scheduler must
+// switch to the behaviour of kube-scheduler 1.37 without restarting or losing a pod.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -20,7 +20,7 @@ using namespace std::chrono_literals;
 constexpr const char* kOld = "1.36.3";
 constexpr const char* kNew = "1.37.3";
 
-// Where the API server of that version is, built if need be.
+// Returns the path of that version's kube-apiserver, and builds it if necessary.
 std::string apiServer(const char* version) {
   const std::string script = sourcePath("tests/controlplane/controlplane.sh");
   const std::string k8s = std::string("K8S=") + version;
@@ -45,7 +45,7 @@ class VersionChange : public ::testing::Test {
     token_ = metricsToken(cluster_, ns_);
   }
 
-  // Same etcd, same port, another program.
+  // Restarts the API server with the new binary, on the same etcd and port.
   void upgradeApiServer() {
     std::ofstream(cluster_.logDir() + "/../apiserver.path") << new_server_ << "\n";
     cluster_.restartApiServer();
@@ -73,7 +73,7 @@ class VersionChange : public ::testing::Test {
   std::unique_ptr<SchedulerProcess> scheduler_;
 };
 
-TEST_F(VersionChange, OfTheApiServerIsFollowedWithoutARestart) {
+TEST_F(VersionChange, TheSchedulerFollowsAnApiServerUpgradeWithoutARestart) {
   createAll(cluster_, {nodeManifest("n1", "1", "8Gi")});
   createPods(3, "big", "2");
   createPods(3, "before", "100m");
@@ -90,7 +90,7 @@ TEST_F(VersionChange, OfTheApiServerIsFollowedWithoutARestart) {
   ASSERT_TRUE(waitFor([&] { return emulates(37); }, 60s)) << scheduler_->process().log();
   EXPECT_THAT(scheduler_->get("/statusz", token_).body, HasSubstr("Emulation version: 1.37\n"));
 
-  // The pods that wait are tried again, by the new rules.
+  // The scheduler retries pending pods with the new version's behaviour.
   EXPECT_TRUE(waitFor(
       [&] { return message("big-0").find("no new claims to deallocate") == std::string::npos; },
       30s))

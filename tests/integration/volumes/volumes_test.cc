@@ -1,5 +1,5 @@
-// Pods with persistent volumes, on a real kube-apiserver with the real volume controllers of
-// kube-controller-manager. Where a cloud would make volumes, the test does.
+// Tests pods with persistent volumes on a real kube-apiserver, with the volume controllers of
+// kube-controller-manager. The test itself acts as the provisioner.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -121,7 +121,7 @@ class VolumesOnRealApi : public ::testing::Test {
     }
     return ::testing::AssertionFailure() << name << " was told: " << told;
   }
-  // What a provisioner does once a node is selected.
+  // Creates the claim's volume on the selected node, as a provisioner would.
   void provision(const std::string& name) {
     Json volume = onNode(volumeManifest(pv_, cls_), selectedNode(name));
     volume["spec"]["claimRef"] = {{"namespace", ns_},
@@ -138,7 +138,7 @@ class VolumesOnRealApi : public ::testing::Test {
   bool expect_no_refusal_ = true;
 };
 
-TEST_F(VolumesOnRealApi, AStaticVolumeOfAWaitingClassIsBoundThenThePod) {
+TEST_F(VolumesOnRealApi, WithWaitForFirstConsumerAStaticVolumeIsBoundBeforeThePod) {
   createAll(cluster_, {classManifest(cls_, "kubernetes.io/no-provisioner", true),
                        onNode(volumeManifest(pv_, cls_), "n2"), claimManifest(ns_, "data", cls_)});
   SchedulerProcess scheduler(cluster_, {});
@@ -148,12 +148,13 @@ TEST_F(VolumesOnRealApi, AStaticVolumeOfAWaitingClassIsBoundThenThePod) {
   EXPECT_TRUE(comesTo("q", "n2", scheduler)) << "the second pod of the claim follows it";
   EXPECT_EQ(claim("data")["spec"]["volumeName"], pv_);
   EXPECT_EQ(claim("data")["status"]["phase"], "Bound");
-  // The API server ends a nomination with the binding from 1.35 on (its feature gate
-  // ClearingNominatedNodeNameAfterBinding); before, it stands and names the pod's own node.
+  // Since 1.35, the API server clears nominatedNodeName when it binds a pod (feature gate
+  // ClearingNominatedNodeNameAfterBinding). In older versions the field keeps naming the pod's
+  // node.
   const Json version = Json::parse(cluster_.kubectl({"get", "--raw", "/version"}).output);
   const bool clears = std::stoi(version["minor"].get<std::string>()) >= 35;
-  // Both pods write the volume. If the write of q comes first, p gets a conflict, loses its
-  // nomination, and finds the claim bound in its next attempt.
+  // The scheduler updates the volume for both pods. If the update for q comes first, p gets a
+  // conflict, loses its nomination, and finds the claim bound in its next attempt.
   const std::string failure = "bind failed pod=\"" + ns_ + "/p\"";
   const bool p_failed = scheduler.process().log().find(failure) != std::string::npos;
   for (const std::string name : {"p", "q"}) {
@@ -163,7 +164,7 @@ TEST_F(VolumesOnRealApi, AStaticVolumeOfAWaitingClassIsBoundThenThePod) {
   }
 }
 
-TEST_F(VolumesOnRealApi, ImmediateClaimsAreWaitedFor) {
+TEST_F(VolumesOnRealApi, APodStaysPendingUntilItsImmediateClaimIsBound) {
   createAll(cluster_,
             {classManifest(cls_, "kubernetes.io/no-provisioner", false),
              claimManifest(ns_, "data", cls_), claimManifest(ns_, "lost", "no-such-class")});
@@ -180,7 +181,7 @@ TEST_F(VolumesOnRealApi, ImmediateClaimsAreWaitedFor) {
   EXPECT_TRUE(comesTo("p", "n1", scheduler));
 }
 
-TEST_F(VolumesOnRealApi, AnExclusiveClaimServesOnePod) {
+TEST_F(VolumesOnRealApi, AReadWriteOncePodClaimIsUsedByOnePodAtATime) {
   createAll(cluster_, {classManifest(cls_, "kubernetes.io/no-provisioner", false),
                        volumeManifest(pv_, cls_, "ReadWriteOncePod"),
                        claimManifest(ns_, "data", cls_, "ReadWriteOncePod")});
@@ -196,7 +197,7 @@ TEST_F(VolumesOnRealApi, AnExclusiveClaimServesOnePod) {
   EXPECT_TRUE(comesTo("second", "", scheduler));
 }
 
-TEST_F(VolumesOnRealApi, ADriversLimitAndAZoneLabelKeepPodsAway) {
+TEST_F(VolumesOnRealApi, CsiVolumeLimitsAndZoneLabelsExcludeNodes) {
   const auto csiNode = [](const std::string& name, int limit) -> Json {
     return {{"apiVersion", "storage.k8s.io/v1"},
             {"kind", "CSINode"},
@@ -230,7 +231,7 @@ TEST_F(VolumesOnRealApi, ADriversLimitAndAZoneLabelKeepPodsAway) {
   EXPECT_TRUE(comesTo("r", "n1", scheduler));
 }
 
-TEST_F(VolumesOnRealApi, AProvisionerGetsTheNodeAndCanRefuseIt) {
+TEST_F(VolumesOnRealApi, ThePodIsRetriedIfTheProvisionerRejectsTheSelectedNode) {
   createAll(cluster_,
             {classManifest(cls_, "example.test/maker", true), claimManifest(ns_, "data", cls_)});
   SchedulerProcess scheduler(cluster_, {});
@@ -244,7 +245,7 @@ TEST_F(VolumesOnRealApi, AProvisionerGetsTheNodeAndCanRefuseIt) {
                    "nominatedNodeName", "") == selectedNode("data");
       },
       10s));
-  // The provisioner cannot make it there.
+  // A provisioner removes the annotation if it cannot create the volume on that node.
   ASSERT_EQ(
       cluster_.kubectl({"annotate", "pvc", "data", "-n", ns_, std::string(kSelectedNode) + "-"})
           .exit_code,
@@ -259,7 +260,7 @@ TEST_F(VolumesOnRealApi, AProvisionerGetsTheNodeAndCanRefuseIt) {
   EXPECT_EQ(claim("data")["spec"]["volumeName"], pv_);
 }
 
-TEST_F(VolumesOnRealApi, AnEphemeralVolumeGetsItsClaimFirst) {
+TEST_F(VolumesOnRealApi, APodIsBoundAfterItsEphemeralVolumeIsProvisioned) {
   createAll(cluster_, {classManifest(cls_, "example.test/maker", true)});
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
@@ -298,23 +299,26 @@ profiles:
   EXPECT_TRUE(comesTo("p", selectedNode("data"), scheduler)) << "the next attempt finds it";
 }
 
-// The whole safety of our writes: the version of the decision is a precondition.
-TEST_F(VolumesOnRealApi, AnOlderVersionIsRefusedWith409) {
+// The scheduler's volume patches are safe only because the API server treats their resourceVersion
+// as a precondition.
+TEST_F(VolumesOnRealApi, AVolumePatchWithAStaleResourceVersionIsRefused) {
   createAll(cluster_, {volumeManifest(pv_, cls_)});
   const std::string version =
       getObject(cluster_, {"pv", pv_})["metadata"]["resourceVersion"].get<std::string>();
   ASSERT_EQ(cluster_.kubectl({"label", "pv", pv_, "touched=yes"}).exit_code, 0);
   const std::string patch = R"({"metadata":{"resourceVersion":")" + version +
                             R"("},"spec":{"claimRef":{"namespace":"x","name":"y"}}})";
-  // kubectl reads before it patches, which the scheduler's role does not allow.
+  // Patch as the administrator, because kubectl first gets the volume, which the scheduler's role
+  // does not allow.
   const CommandResult refused = cluster_.kubectl({"patch", "pv", pv_, "--type=merge", "-p", patch});
   EXPECT_NE(refused.exit_code, 0);
   EXPECT_THAT(refused.output, HasSubstr("the object has been modified"));
   EXPECT_FALSE(getObject(cluster_, {"pv", pv_})["spec"].contains("claimRef"));
 }
 
-TEST_F(VolumesOnRealApi, ASchedulerKilledBetweenVolumeAndBindLosesNothing) {
-  cluster_.stopControllers();  // so that the claim is not bound meanwhile
+TEST_F(VolumesOnRealApi, AVolumeClaimedBeforeASchedulerCrashIsReused) {
+  // Stop the controllers, so that the claim stays unbound until the scheduler has been killed.
+  cluster_.stopControllers();
   createAll(cluster_, {classManifest(cls_, "kubernetes.io/no-provisioner", true),
                        claimManifest(ns_, "data", cls_)});
   for (const char* suffix : {"-a", "-b", "-c"}) {
@@ -357,7 +361,7 @@ TEST_F(VolumesOnRealApi, WithoutAPermissionOnlyPodsThatNeedItWait) {
   expect_no_refusal_ = false;
   createAll(cluster_, {classManifest(cls_, "kubernetes.io/no-provisioner", false),
                        volumeManifest(pv_, cls_), claimManifest(ns_, "data", cls_)});
-  // The rights of the scheduler but for one resource.
+  // Copy the scheduler's role without its permissions for CSINodes.
   Json role = getObject(cluster_, {"clusterrole", "stowage-scheduler"});
   ASSERT_TRUE(role.is_object());
   role["metadata"] = {{"name", "limited-" + ns_}};
