@@ -10,7 +10,7 @@ namespace stowage::etcd_agent {
 
 namespace {
 
-// An ordinary election is over before the first diagnosis.
+// The interval is long enough for a normal leader election to finish before the first diagnosis.
 constexpr auto kBetweenDiagnoses = std::chrono::seconds(4);
 // etcd exits if it cannot allocate the next segment of its log.
 constexpr std::uint64_t kLogSegment = 64'000'000;

@@ -1,5 +1,5 @@
-// Advisor: finds out what an administrator must do for this member, for the group's conditions.
-// Thread safety: any thread. Ownership: the data directory and the clock outlive it.
+// Advisor works out what an administrator must do to repair this member. The advice appears in the
+// group's conditions. Thread safe. The data directory and the clock must outlive it.
 #pragma once
 
 #include <functional>
@@ -25,7 +25,7 @@ class Advisor {
   void sawLeader();
   // Empty while the volume has enough space.
   [[nodiscard]] std::string fullVolume() const;
-  // The message of a successful post-restart: "outage: ...", "problem: ..." or nothing.
+  // Returns the message for a successful post-restart hook: "outage: ...", "problem: ..." or "".
   [[nodiscard]] std::string problem(const MemberStatus& status) const;
 
  private:
@@ -37,7 +37,8 @@ class Advisor {
   base::Mutex mutex_;
   std::optional<base::SteadyTime> next_diagnosis_ GUARDED_BY(mutex_);
   std::string advice_ GUARDED_BY(mutex_);
-  bool outdated_ GUARDED_BY(mutex_) = false;  // the member has had a leader since running_ began
+  // True if the member has had a leader since the running diagnosis began.
+  bool outdated_ GUARDED_BY(mutex_) = false;
   std::future<std::string> running_ GUARDED_BY(mutex_);
 };
 

@@ -110,8 +110,8 @@ Answer Agent::join(const Request& request) {
     const Member* member = source->list.byId(own->member);
     if (member == nullptr) return refused("the member was removed from the cluster");
     if (!member->learner) return done();
-    // Only the leader knows how far a learner is. Followers forward the request, before 3.6.6
-    // without its token, so that it times out (etcd-io/etcd#20757).
+    // Ask the leader, because only it knows whether a learner has caught up. Before etcd 3.6.6, a
+    // follower forwards the request without its token, so that it times out (etcd-io/etcd#20757).
     const Member* leader = source->list.byId(own->leader);
     if (leader == nullptr || leader->client_urls.empty())
       return working("the leader's address is not known yet");
@@ -160,7 +160,7 @@ Answer Agent::preDisruption(const Request& request) {
     return member == nullptr ? done("the pod is not a member of the cluster")
                              : mayBeDown(cluster, *member, options_.max_lag);
   }
-  // A member that leaves for good lowers the quorum: of two voters, one may leave.
+  // Removing a member also lowers the quorum, so even one of two voters may leave.
   const Member* member = memberOfPod(cluster.list, *subject, host);
   return member == nullptr ? withoutMember(cluster.list, *subject, host)
                            : mayBeRemoved(cluster, *member, options_.max_lag);

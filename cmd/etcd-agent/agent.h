@@ -1,8 +1,7 @@
-// Agent: answers the operator's requests (docs/reference/hooks.md) about an etcd member. It keeps
-// no state: each answer comes from what etcd reports at that moment, so a request may be repeated,
-// also at another agent or after a restart.
-// Thread safety: all methods from any thread; what changes etcd happens one at a time. Ownership:
-// etcd, peers and clock outlive it.
+// Agent answers the operator's hook requests (docs/reference/hooks.md) for an etcd member. It keeps
+// no state, and bases each answer on what etcd reports at that moment. So a request may be
+// repeated, even at another agent or after a restart.
+// Thread safe. Changes to etcd run one at a time. etcd, peers and clock must outlive the agent.
 #pragma once
 
 #include <functional>
@@ -22,9 +21,10 @@
 namespace stowage::etcd_agent {
 
 struct AgentOptions {
-  std::string self_url;          // the own etcd's client URL
-  std::uint64_t max_lag = 1000;  // entries that a member may be behind and count as caught up
-  Advisor* advisor = nullptr;    // optional; it outlives the agent
+  std::string self_url;  // The client URL of this member's etcd.
+  // A member counts as caught up if it lags by at most this many entries.
+  std::uint64_t max_lag = 1000;
+  Advisor* advisor = nullptr;  // Optional. It must outlive the agent.
 };
 
 class Agent {
@@ -42,7 +42,7 @@ class Agent {
   Answer postRestart(const Request& request);
 
  private:
-  // The pod that the request is about; an error when it cannot belong to this shard.
+  // Returns the pod that the request is about, or an error if that pod cannot belong to this shard.
   base::Result<std::string> subjectOf(const Request& request) const;
   // Returns the leader's list of members, from the local etcd or else from a peer.
   base::Result<MemberSource> currentMembers();

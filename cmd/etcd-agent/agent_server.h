@@ -1,6 +1,5 @@
-// AgentServer: the hooks of an etcd member on a HookServer, and GET /v1/peer without a token.
-// Thread safety: start() and stop() from the owner's thread. Ownership: agent, reviewer and clock
-// outlive it.
+// AgentServer serves the hooks of an etcd member, and GET /v1/peer, which needs no token. Call
+// start() and stop() from one thread. The agent, the reviewer and the clock must outlive it.
 #pragma once
 
 #include <atomic>
@@ -17,14 +16,14 @@ class AgentServer {
  public:
   AgentServer(const hookserver::ListenOptions& options, Agent& agent,
               serving::AccessReviewer& reviewer, base::Clock& clock);
-  // Serves GET /v1/peer: `self` with the state that `data_dir` has at that moment.
+  // Answers GET /v1/peer with `self` and the current state of `data_dir`.
   void servePeerStatus(const DataDir& data_dir, const PeerStatus& self);
   base::Status start() { return server_.start(); }
   void stop() { server_.stop(); }
   [[nodiscard]] std::uint16_t port() const { return server_.port(); }
 
  private:
-  // Requests that may read the data directory at a time: the disk may hang.
+  // Only this many requests may read the data directory at once, because the disk may hang.
   static constexpr int kPeerReaders = 2;
   serving::HttpReply peerStatus(const DataDir& data_dir, PeerStatus status, Detail detail);
 

@@ -20,7 +20,7 @@ namespace stowage::etcd_agent {
 
 namespace {
 
-// `prefix` is put before the names of calls when failpoints are looked up.
+// `prefix` is prepended to the name of each call to find its failpoint.
 base::Result<std::unique_ptr<EtcdApi>> etcdApi(const Options& options, const Peers& peers,
                                                const char* prefix, std::stop_token stop) {
   EtcdAccess access = etcdAccess(options, peers);
@@ -78,7 +78,8 @@ class App::Impl {
     const auto diagnose = [this, commands, token = clusterToken(options, ns)]() -> std::string {
       const auto own = data_dir_->read(Detail::kPosition);
       if (!own) return own.error().message();
-      // The members of a healthy cluster should not have to read their logs.
+      // If the cluster is healthy and includes this member, skip the survey, which would make every
+      // member read its log.
       if (const auto serving = findShardMembers(*etcd_, *peers_, stop_.get_token())) {
         const bool left_out = own->state == DataDirState::kSnapshot ||
                               (own->state == DataDirState::kMember &&
@@ -115,7 +116,7 @@ class App::Impl {
     const std::string user = kubeapi::hooks::userOf(*account);
     base::log().info("accepting requests of the operator",
                      {{"user", user}, {"audience", audience}});
-    // For credentials that may create TokenReviews and may not read the keys.
+    // TokenReviews are the fallback if the agent may not read the token signing keys.
     token_reviews_ = std::make_unique<serving::ApiAccessReviewer>(*api_, audience);
     access_ = std::make_unique<hookserver::HookAccess>(
         hookserver::HookAccess::Options{

@@ -13,7 +13,7 @@ namespace stowage::etcd_agent {
 
 class App final : public program::Service {
  public:
-  // An error names what is wrong with flags, files or credentials. Starts nothing.
+  // Creates the parts without starting them. Fails if a flag, a file or a credential is invalid.
   static base::Result<std::unique_ptr<App>> create(const Options& options);
   ~App() override;
 
@@ -26,7 +26,7 @@ class App final : public program::Service {
   std::unique_ptr<Impl> impl_;
 };
 
-// The init step, from flags to its end.
+// Runs the init step, which prepares the member for the start of etcd.
 base::Status runInit(const Options& options, const std::stop_token& stop);
 
 }  // namespace stowage::etcd_agent

@@ -13,11 +13,12 @@
 namespace stowage::etcd_agent {
 
 struct MemberSource {
-  std::string url;  // of a member that reports the same list as the leader
+  std::string url;  // The URL of the member that returned the list.
   MemberList list;
 };
 
-// The list of the first of `urls` that answers, and that `accept` returns true for; nullopt: none.
+// Returns the member list from the first of `urls` that answers with a list that `accept` accepts,
+// or nullopt if none does.
 std::optional<MemberSource> findMembers(EtcdApi& etcd, const std::vector<std::string>& urls,
                                         const std::function<bool(const MemberList&)>& accept = {});
 

@@ -31,7 +31,7 @@ constexpr std::string_view kJoiningNote = "joining ";
 constexpr std::size_t kMaxRecordFile = 1024;
 constexpr auto kConsentLasts = std::chrono::minutes(15);
 
-// Whether etcd has begun a log there (server/storage/wal/util.go Exist, v3.6.8).
+// Returns whether `member` has a write-ahead log (as Exist in server/storage/wal/util.go, v3.6.8).
 base::Result<bool> hasLog(const Path& member) {
   const auto segments = listFolder(member / "wal", ".wal");
   if (!segments) return base::fail(segments.error());
@@ -53,7 +53,8 @@ Position positionOf(const StoredData& data, std::uint64_t cluster) {
     ids += bigEndian(member.id);
     if (!member.learner) position.voters.push_back(podOf(member));
   }
-  // Only the log has the cluster's id. The ids of the members also tell clusters apart.
+  // Only the log stores the cluster ID. Without it, a hash of the member IDs identifies the
+  // cluster.
   if (cluster == 0) position.cluster = fnv1a(ids);
   return position;
 }
@@ -121,7 +122,7 @@ std::string DataDir::ownerRecord() const { return owner_.ns + "/" + owner_.pod +
 bool DataDir::isOwn() const {
   if (const auto record = k8sclient::readFile(member_ / kOwnerFile, kMaxRecordFile))
     return *record == ownerRecord();
-  // Volumes of earlier versions have no record, but etcd stores the addresses of its members.
+  // Volumes from earlier versions have no owner file, so check the member's address in etcd's data.
   const auto identity = readWalIdentity(member_ / "wal");
   const auto database = readDatabase(member_ / "snap/db");
   if (!identity || !database || database->list.members.empty()) return true;
@@ -165,7 +166,7 @@ base::Result<StoredData> DataDir::load(DataDirState state) const {
   if (base::Status known = checkStorageVersion(*database); !known.ok()) return base::fail(known);
   auto tail = readWalTail(member_ / "wal", database->index);
   if (!tail) return base::fail(tail.error());
-  // Entries of an earlier term than the database were never committed, and a leader replaced them.
+  // Log entries with an older term than the database were never committed, so ignore them.
   if (tail->last_entry_term < database->term) tail->entries.clear();
   return StoredData{file, std::move(*database), std::move(*tail)};
 }
@@ -272,7 +273,8 @@ base::Status DataDir::seed(const std::string& peer_url) {
 base::Status DataDir::finishSeeding() {
   if (!isPresent(staged_ / kOwnerFile)) return {};
   base::Status status;
-  // A second name for the database would keep its space in use after a defragmentation.
+  // Remove the other hard link to the database, which would keep its space in use after a
+  // defragmentation.
   for (const Path& source : {member_ / "snap/db", snapshotFile()}) {
     std::error_code error;
     if (status.ok() && fs::equivalent(source, staged_ / "snap/db", error))

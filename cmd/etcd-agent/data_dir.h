@@ -1,6 +1,6 @@
-// DataDir: etcd's data directory, with the state that it gives the member. The agent's own files
-// are in DATA/member, beside etcd's, so both are lost or copied together.
-// Thread safety: const methods from any thread and process; the others from one at a time.
+// DataDir manages etcd's data directory and derives the member's state from it. The agent keeps its
+// own files in DATA/member beside etcd's, so that both are lost or copied together.
+// Const methods may be called from any thread or process, and the others from only one at a time.
 #pragma once
 
 #include <cstdint>
@@ -16,11 +16,12 @@
 
 namespace stowage::etcd_agent {
 
-// A file of this name in the data directory, or beside it, is restored.
+// The init step restores a snapshot with this name, either in the data directory or beside it.
 inline constexpr const char* kSnapshotFile = "snapshot.db";
 inline constexpr const char* kPartialSnapshotFile = "snapshot.db.partial";
 
-// Restored data always reports its position. A member does so on request, as it must read its log.
+// Selects whether read() includes a member's position in the log, which is expensive to find. The
+// position of restored data is always included.
 enum class Detail : std::uint8_t { kState, kPosition };
 
 class DataDir {
@@ -30,9 +31,9 @@ class DataDir {
 
   [[nodiscard]] std::uint64_t freeSpace() const { return measure_(path_); }
   [[nodiscard]] base::Result<DataDirStatus> read(Detail detail = Detail::kState) const;
-  // 0 if it is unknown.
+  // Returns 0 if the ID is unknown.
   [[nodiscard]] std::uint64_t clusterId() const;
-  // The folders with data that was set aside.
+  // Returns the folders with data that was set aside.
   [[nodiscard]] std::vector<Path> oldData() const;
 
   // All changes survive a crash of the machine once these methods have returned.
@@ -48,7 +49,7 @@ class DataDir {
   base::Status setAside();
   // Moves all data to a new folder DATA/member.before-restore.N.
   base::Status archive();
-  // Replaces the data's cluster by a new one, of which this pod is the only member.
+  // Rewrites the data as a new cluster whose only member is this pod.
   base::Status seed(const std::string& peer_url);
   // Completes a seed() that was interrupted after it had written the new cluster.
   base::Status finishSeeding();
@@ -59,7 +60,7 @@ class DataDir {
   [[nodiscard]] std::string ownerRecord() const;
   [[nodiscard]] bool isOwn() const;
   [[nodiscard]] bool hasConsent() const;
-  // Empty if there is none.
+  // Returns an empty path if there is no snapshot to restore.
   [[nodiscard]] Path snapshotFile() const;
   [[nodiscard]] base::Result<StoredData> load(DataDirState state) const;
   [[nodiscard]] base::Result<Position> position(DataDirState state) const;
@@ -68,10 +69,10 @@ class DataDir {
 
   const Path path_;
   const Path member_;
-  const Path staged_;  // becomes member_ when seed() has filled it
+  const Path staged_;  // seed() fills this folder and then renames it to member_.
   const Owner owner_;
   const MeasureSpace measure_;
-  // The last position, and the names and times of the files that it was read from.
+  // These cache the last position, with the names and times of the files that it was read from.
   mutable base::Mutex mutex_;
   mutable std::string cached_files_ GUARDED_BY(mutex_);
   mutable base::Result<Position> cached_position_ GUARDED_BY(mutex_);

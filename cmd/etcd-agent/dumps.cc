@@ -28,7 +28,7 @@ Path dumpPath(const Path& folder, const std::string& time, int shard) {
   return folder / fmt::format("{}.shard-{}.db", time, shard);
 }
 
-// Newest first.
+// Returns the times of the shard's dumps, newest first.
 std::vector<std::string> dumpTimes(const Path& folder, int shard) {
   std::vector<std::string> times;
   for (const Path& file : listFolder(folder).value_or(std::vector<Path>())) {
@@ -50,7 +50,7 @@ Path protectionPath(const Path& folder, const std::string& time) {
   return folder / (time + ".keep");
 }
 
-// Newest first.
+// Returns the times of the shard's dumps that are not protected from pruning, newest first.
 std::vector<std::string> unprotectedTimes(const Path& folder, int shard) {
   std::vector<std::string> times;
   std::size_t protected_backups = 0;
@@ -67,7 +67,7 @@ std::vector<std::string> unprotectedTimes(const Path& folder, int shard) {
 base::Status protectFormerDatabase(const Path& new_dump, int shard, int shards) {
   const Path folder = new_dump.parent_path();
   const std::vector<std::string> times = dumpTimes(folder, shard);
-  // A dump that cannot be read is not worth keeping.
+  // If the previous dump is unreadable, there is no point in protecting it.
   if (times.empty() ||
       continuesHistory(dumpPath(folder, times.front(), shard), new_dump).value_or(true))
     return {};
@@ -119,7 +119,8 @@ base::Status downloadAndVerify(const Path& partial, int shard, const Download& d
   if (base::Status downloaded = download(shard, *file); !downloaded.ok()) return downloaded;
   const auto database = readSnapshot(partial, Checksum::kRequired);
   if (!database) return database.error();
-  // Otherwise a group that was recreated without its data would replace all good dumps.
+  // Refuse the dump of an empty database. Otherwise a group that was recreated without its data
+  // would eventually replace all good dumps.
   const Path folder = partial.parent_path();
   if (const auto times = dumpTimes(folder, shard); database->revision == 1 && !times.empty()) {
     if (const auto last = readDatabase(dumpPath(folder, times.front(), shard));
@@ -192,7 +193,8 @@ base::Status requireUnused(const Path& data_dir) {
   return {};
 }
 
-// The partial file keeps the shard from starting empty, also if the restore fails.
+// Creates the partial snapshot file, which keeps the shard from starting without data, even if the
+// restore fails.
 base::Status reserve(const Path& data_dir) {
   base::Status status = createFolder(data_dir);
   if (status.ok()) status = writeDurably(data_dir / kPartialSnapshotFile, "");

@@ -18,12 +18,13 @@ namespace stowage::etcd_agent {
 
 namespace {
 
-// A member that is up answers from memory.
+// Reads have a short timeout, because a running member answers them from memory.
 constexpr auto kReadTimeout = std::chrono::seconds(1);
 // The timeout of requests that need a quorum of the members.
 constexpr auto kWriteTimeout = std::chrono::seconds(3);
 
-// The gateway is a client of etcd and shows etcd's server certificate (etcd-io/etcd#9785).
+// The JSON gateway is itself a client of etcd, and presents etcd's server certificate
+// (etcd-io/etcd#9785).
 constexpr const char* kGatewayRefused =
     "; etcd's certificate is its JSON gateway's client certificate, too: with client-cert-auth it "
     "needs the extended key usage clientAuth beside serverAuth, and a CA in trusted-ca-file";
@@ -120,7 +121,7 @@ class Gateway final : public EtcdApi {
       if (!logged_.exchange(true))
         base::log().warn("etcd refuses its own JSON gateway", {{"url", url}, {"error", refusal}});
     }
-    // 503 and 504: it has no leader, or the leader did not answer in time.
+    // A 503 or 504 means that the member has no leader, or that the leader did not answer in time.
     const base::Code code = answer->status == 404   ? base::Code::kNotFound
                             : answer->status >= 500 ? base::Code::kUnavailable
                                                     : base::Code::kConflict;
@@ -164,7 +165,7 @@ class Gateway final : public EtcdApi {
     return std::move(*answer);
   }
 
-  // The request had no token, or one that this member has dropped after five minutes.
+  // Returns whether the request lacked a token or had an expired one. Tokens last five minutes.
   static bool wantsLogin(const k8sclient::HttpResponse& answer) {
     return answer.status == 401 ||
            (answer.status == 400 &&
@@ -177,7 +178,7 @@ class Gateway final : public EtcdApi {
     return token_;
   }
 
-  // Returns another token than `refused`. A learner issues none, but accepts those of other
+  // Returns a token other than `refused`. A learner issues no tokens, but accepts those of other
   // members.
   base::Result<std::string> login(const std::string& url, const std::string& refused) {
     if (std::string known = knownToken(); !known.empty() && known != refused) return known;

@@ -1,6 +1,5 @@
-// EtcdApi: what the agent asks members of an etcd cluster, each at its client URL.
-// Thread safety: implementations answer from any thread; every call blocks for a few seconds at
-// most.
+// EtcdApi is the agent's client for the members of an etcd cluster. Each call takes a member's
+// client URL, and blocks for at most a few seconds. Implementations must be thread safe.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +14,8 @@
 
 namespace stowage::etcd_agent {
 
-// Errors: kUnavailable no answer, kNotFound there is no such member, kConflict etcd refused
-// (the message is its own), kInternal the answer makes no sense.
+// Errors have the code kUnavailable if there was no answer, kNotFound if the member does not exist,
+// kConflict with etcd's message if etcd refused, and kInternal if the answer is malformed.
 class EtcdApi {
  public:
   virtual ~EtcdApi() = default;
@@ -36,15 +35,16 @@ struct EtcdAccess {
   std::string ca_file;
   std::string cert_file;
   std::string key_file;
-  std::string user;  // where etcd has authentication enabled: one with role root
+  std::string user;  // If etcd has authentication enabled, this must be a user with the role root.
   std::string password_file;
-  std::vector<std::string> members;  // client URLs of others, where the user can log in, too
-  // The name that a certificate has to have where a URL has an address: addresses of pods are not
-  // known when certificates are issued. Empty: the address.
+  // The client URLs of other members at which the user can log in.
+  std::vector<std::string> members;
+  // The name to verify in the certificate if a URL has an IP address, because pod IPs are unknown
+  // when certificates are issued. If it is empty, the address itself is verified.
   std::string server_name = {};
 };
 
-// An error says which file cannot be read.
+// Checks that all the files can be read. An error names the file that cannot.
 base::Status check(const EtcdAccess& access);
 
 // Returns a client of etcd's JSON gateway. `stop` cancels running calls.

@@ -27,11 +27,11 @@ constexpr std::array<std::string_view, 9> kOurs = {
     "initial-cluster-token",
 };
 
-// The agent finds etcd's log in the data directory only, and force-new-cluster makes a second
-// cluster out of one member.
+// These settings are refused. The agent looks for etcd's log only in the data directory, and
+// force-new-cluster would split one member off into a second cluster.
 constexpr std::array<std::string_view, 2> kDangerous = {"wal-dir", "force-new-cluster"};
 
-// The key that a line of YAML's outermost level begins with.
+// Returns the top-level YAML key at the start of `line`, or "" if there is none.
 std::string_view keyOf(std::string_view line) {
   std::string_view key = line.substr(0, line.find(':'));
   if (key.size() == line.size()) return {};
@@ -82,7 +82,7 @@ base::Result<std::string> renderEtcdConfig(const std::string& base, const EtcdCo
   }};
   std::string out = base;
   if (!out.empty() && !out.ends_with('\n')) out += '\n';
-  // A JSON string is a YAML string.
+  // Values are quoted as JSON, because every JSON string is also valid YAML.
   for (const auto& [key, value] : values)
     out += fmt::format("{}: {}\n", key, base::jsonString(value));
   if (!config.metrics_url.empty())

@@ -1,5 +1,4 @@
-// The configuration file that etcd is started with: the user's part and what the agent decided.
-// Pure.
+// Renders etcd's configuration file from the user's settings and the agent's. Pure functions.
 #pragma once
 
 #include <string>
@@ -24,15 +23,16 @@ struct EtcdConfig {
   std::string client_url;
   std::string token;
   std::vector<InitialMember> members;
-  bool new_cluster = false;      // initial-cluster-state: new, else existing
-  std::string metrics_url = {};  // where etcd serves health and metrics alone; empty: nowhere
+  bool new_cluster = false;  // Sets initial-cluster-state to "new" instead of "existing".
+  // An optional URL at which etcd serves only health checks and metrics.
+  std::string metrics_url = {};
 };
 
-// `base` is YAML of the user's; an error names a key in it that the agent has to set.
+// `base` is the user's YAML. Fails if it contains a key that is reserved for the agent.
 base::Result<std::string> renderEtcdConfig(const std::string& base, const EtcdConfig& config);
 
-// `initial-cluster` for a member that joins: all members with their peer URLs. A member that has
-// never run has no name yet; etcd accepts any.
+// Returns `initial-cluster` for a joining member, which lists all members with their peer URLs. A
+// member that has never run has no name yet, so etcd accepts any name for it.
 std::vector<InitialMember> initialCluster(const MemberList& list, std::uint64_t own_id,
                                           const std::string& own_name);
 

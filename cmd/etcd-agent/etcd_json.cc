@@ -162,8 +162,8 @@ std::string decodeRefusal(int http_status, std::string_view body) {
 }
 
 bool isGatewayRefused(int http_status, std::string_view message) {
-  // Texts of grpc-go (internal/transport/http2_client.go). "while dialing": etcd does not listen
-  // yet.
+  // These messages come from grpc-go (internal/transport/http2_client.go). "while dialing" only
+  // means that etcd is not listening yet.
   return http_status == 503 && message.find("connection error") != std::string_view::npos &&
          message.find("while dialing") == std::string_view::npos;
 }
@@ -178,7 +178,7 @@ std::string encodeLogin(const std::string& user, const std::string& password) {
                      base::jsonString(password));
 }
 
-// Linearizable: a member alone may not know yet that another one was removed.
+// The request is linearizable, because a single member may not know yet that another was removed.
 std::string encodeListRequest() { return R"({"linearizable":true})"; }
 std::string encodeIdRequest(std::uint64_t id) { return fmt::format(R"({{"ID":"{}"}})", id); }
 std::string encodeTransferRequest(std::uint64_t to) {

@@ -1,6 +1,6 @@
-// Requests and answers of etcd's JSON gateway (server/embed/etcd.go of etcd v3.6.8: 64-bit numbers
-// are texts, zero values are left out). Pure; what etcd answers is hostile input: bounded, and an
-// error when it makes no sense. Texts that are shown to people are cut.
+// Encodes requests and decodes responses of etcd's JSON gateway, which writes 64-bit numbers as
+// strings and omits zero values (server/embed/etcd.go, v3.6.8). Responses are untrusted: their size
+// is limited, malformed ones cause an error, and long messages are truncated. Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -19,15 +19,16 @@ inline constexpr std::size_t kMaxEtcdAnswer = 256 * 1024;
 inline constexpr std::size_t kMaxMembers = 32;
 
 base::Result<MemberStatus> decodeStatus(std::string_view body);
-// The answer to list, add, promote and remove.
+// Decodes the response to a request that lists, adds, promotes or removes members.
 base::Result<MemberList> decodeMembers(std::string_view body);
-// The member that was added, out of the answer to add.
+// Returns the new member from the response to an add request.
 base::Result<Member> decodeAdded(std::string_view body);
-// A value in the bucket "members" of etcd's database.
+// Decodes a value from the bucket "members" of etcd's database.
 std::optional<Member> decodeStoredMember(std::string_view body);
-// The bytes in one line of the answer to snapshot.
+// Returns the bytes in one line of a snapshot response.
 base::Result<std::string> decodeSnapshotChunk(std::string_view line);
-// What a refusal says: {"code": 9, "message": "etcdserver: not leader"}; else its HTTP status.
+// Returns the message of an error such as {"code": 9, "message": "etcdserver: not leader"}, or the
+// HTTP status if the body has no message.
 std::string decodeRefusal(int http_status, std::string_view body);
 // Whether the gateway says that etcd refused its TLS connection.
 bool isGatewayRefused(int http_status, std::string_view message);
@@ -35,10 +36,10 @@ bool isGatewayRefused(int http_status, std::string_view message);
 // Returns the token in a response to authenticate, or "" if it has none.
 std::string decodeToken(std::string_view body);
 
-std::string encodeLogin(const std::string& user, const std::string& password);  // authenticate
+std::string encodeLogin(const std::string& user, const std::string& password);
 std::string encodeListRequest();
-std::string encodeIdRequest(std::uint64_t id);        // promote, remove
-std::string encodeTransferRequest(std::uint64_t to);  // transfer-leadership
+std::string encodeIdRequest(std::uint64_t id);  // Encodes a request to promote or remove a member.
+std::string encodeTransferRequest(std::uint64_t to);
 std::string encodeAddLearnerRequest(const std::string& peer_url);
 
 }  // namespace stowage::etcd_agent

@@ -29,14 +29,15 @@ bool makeFile(const std::string& path) {
   return made >= 0 && close(made) == 0;
 }
 
-// As by SIGKILL: nothing is flushed, released or answered.
+// Ends the process as SIGKILL would, without releasing anything or answering requests.
 void endProcess() {
   base::finishLogging();  // Only the log is flushed, because tests read it.
   _exit(137);
 }
 
-// A member that removes itself may end before it has answered. "unhealthy cluster" has the same
-// HTTP status and is a refusal (etcd v3.6.8, api/v3rpc/rpctypes/error.go).
+// Returns whether etcd may have made the change. A member that removes itself may exit before it
+// answers. "unhealthy cluster" has the same HTTP status, but is a definite refusal (etcd v3.6.8,
+// api/v3rpc/rpctypes/error.go).
 bool mayBeDone(const base::Status& answer) {
   return answer.ok() || (answer.code() == base::Code::kUnavailable &&
                          answer.message().find("unhealthy cluster") == std::string::npos);

@@ -1,13 +1,13 @@
-// Failpoints: end the agent right after etcd has executed a request, before the agent answers or
-// writes its state, so that tests see how the next agent continues. Built with the
-// CMake option STOWAGE_FAILPOINTS only: what is released has none of it. The environment variable
-// of that name says where, and by which file it is known that it has happened:
+// A failpoint kills the agent right after etcd has executed a request, before the agent answers or
+// saves its state. Tests use this to check how the restarted agent continues. Failpoints exist only
+// in builds with the CMake option STOWAGE_FAILPOINTS, and never in releases. The environment
+// variable of the same name lists pairs of a call and a marker file:
 //
 //   promote:/var/lib/etcd/died,init/add:/var/lib/etcd/died-adding
 //
-// Calls are add, promote, remove and transfer, those of init with "init/" before. The file is made
-// first; if it exists already the agent goes on: it dies once for each volume.
-// Thread safety: as what is wrapped.
+// The calls are add, promote, remove and transfer, with the prefix "init/" in the init step. The
+// agent creates the marker file before it dies, and skips the failpoint if the file exists. So each
+// failpoint fires once per volume. The wrapper is as thread safe as the client that it wraps.
 #pragma once
 
 #include <functional>

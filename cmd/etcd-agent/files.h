@@ -36,7 +36,7 @@ class File {
 
 // Replaces `text` with the content of the file. An empty path changes nothing.
 base::Status readInto(const std::string& path, std::string& text);
-// Replaces the file in one step.
+// Replaces the file atomically.
 base::Status writeDurably(const Path& path, std::string_view content);
 base::Status copyDurably(const Path& from, const Path& to);
 base::Status renameDurably(const Path& from, const Path& to);

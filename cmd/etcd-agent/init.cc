@@ -53,8 +53,8 @@ base::Status Init::run(const std::stop_token& stop) {
     const PeerStates peers = peerStates(seeds ? Detail::kPosition : Detail::kState, stop);
     if (!peers.cluster) own = data_dir_.read(Detail::kPosition);
     if (!own) return own.error();
-    // An administrator's consent to start a new cluster from this data counts only with answers
-    // that the other members gave after it.
+    // If an administrator has just given or withdrawn consent to start a new cluster from this
+    // data, ask the other members again, because their answers must be newer than the consent.
     if (own->seeds != seeds) continue;
     self_.cluster = data_dir_.clusterId();
     self_.expects_copies = options_.older_claims && clock_.now() < copies_until;
@@ -160,8 +160,8 @@ base::Status Init::writeConfig(std::vector<InitialMember> members, bool new_clus
   config.new_cluster = new_cluster;
   const auto rendered = renderEtcdConfig(options_.base_config, config);
   if (!rendered) return rendered.error().withPrefix("--etcd-base-config");
-  // A full volume must not keep etcd from starting. Without the record, etcd's own data tells the
-  // owner.
+  // A failure is only logged, because a full volume must not keep etcd from starting. Without the
+  // owner file, the agent finds the owner in etcd's own data.
   if (const base::Status recorded = data_dir_.recordOwner(); !recorded.ok())
     base::log().warn("cannot record the owner of the volume", {{"error", recorded.message()}});
   return writeDurably(options_.config_file, *rendered);

@@ -22,12 +22,13 @@
 namespace stowage::etcd_agent {
 
 struct InitOptions {
-  EtcdConfig config;        // without members and new_cluster
-  std::string base_config;  // the user's YAML
-  std::string config_file;  // to write
+  EtcdConfig config;        // Init fills in `members` and `new_cluster`.
+  std::string base_config;  // The user's part of etcd's configuration, as YAML.
+  std::string config_file;  // The path to which Init writes the configuration.
   std::uint64_t max_lag = 1000;
   base::Duration patience = std::chrono::minutes(10);
-  bool older_claims = false;  // the shard has claims that the group did not create empty
+  // True if the shard has claims that the group did not create, and that may contain data.
+  bool older_claims = false;
 };
 
 class Init {

@@ -15,7 +15,7 @@
 
 namespace {
 
-using namespace stowage;  // one file, nothing includes it
+using namespace stowage;  // This is safe, because no other file includes this one.
 
 constexpr const char* kProgram = "stowage-etcd-agent";
 

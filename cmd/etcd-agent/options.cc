@@ -52,7 +52,7 @@ std::string environment(const char* name) {
   return value == nullptr ? std::string() : std::string(value);
 }
 
-// http://$(POD_IP):2379 has no brackets around an IPv6 address.
+// Puts brackets around an IPv6 address, which lacks them in an expanded http://$(POD_IP):2379.
 std::string withBrackets(std::string url) {
   const std::size_t scheme = url.find("://");
   const std::size_t host = scheme == std::string::npos ? 0 : scheme + 3;

@@ -75,7 +75,7 @@ class HttpsPeerClient final : public PeerClient {
     if (detail == Detail::kPosition) request.target += "?position=true";
     const auto deadline = clock_.now() + kTimeout;
     auto answer = (*transport)->send(request, kTimeout, stop_);
-    // An agent refuses requests while it reads its volume for two others.
+    // Retry after a 503, which an agent returns while two other requests are reading its volume.
     while (answer && answer->status == 503 && clock_.sleepFor(kRetryAfter, stop_) &&
            clock_.now() + kRetryAfter < deadline)
       answer = (*transport)->send(request, deadline - clock_.now(), stop_);

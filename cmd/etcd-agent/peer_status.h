@@ -1,7 +1,7 @@
-// What agents report to each other while a cluster is bootstrapped or restored: GET /v1/peer, over
-// HTTPS and without a token:
-// {"cluster": "ns/db-0", "member": "db-0-1", "state": "empty"}. Encoding is pure; answers are
-// hostile input. Thread safety: ask() from any thread.
+// While a cluster is bootstrapped or restored, agents ask each other for their status with GET
+// /v1/peer, over HTTPS and without a token. A response looks like this:
+//   {"cluster": "ns/db-0", "member": "db-0-1", "state": "empty"}
+// Responses are untrusted. The codec functions are pure, and ask() is thread safe.
 #pragma once
 
 #include <memory>
@@ -19,7 +19,7 @@ inline constexpr std::string_view kPeerPath = "/v1/peer";
 struct PeerStatus {
   std::string cluster;
   std::string member;
-  DataDirStatus volume = {};  // without learner_id
+  DataDirStatus volume = {};  // Its learner_id is not sent.
 };
 std::string encodePeerStatus(const PeerStatus& status);
 base::Result<PeerStatus> decodePeerStatus(std::string_view body);
@@ -31,7 +31,7 @@ class PeerClient {
   virtual base::Result<PeerStatus> ask(const std::string& host, Detail detail) = 0;
 };
 
-// The agents serve at `port`.
+// Returns a client for agents that listen on `port`.
 std::unique_ptr<PeerClient> makePeerClient(int port, std::stop_token stop);
 
 }  // namespace stowage::etcd_agent

@@ -1,6 +1,6 @@
-// Peers: where the members of the own shard are: by the names that the operator gives pods, and at
-// the addresses of the shard's headless Service. Names are DNS names, or given one by one.
-// Thread safety: any thread; addresses() blocks for the look-up, others do not.
+// Peers finds the members of this shard, by the pod names that the operator assigns and by the
+// addresses of the shard's headless Service. A member's host is its DNS name, unless the options
+// give another. Thread safe. Only addresses() blocks, for its DNS lookup.
 #pragma once
 
 #include <map>
@@ -15,31 +15,31 @@
 
 namespace stowage::etcd_agent {
 
-// "db-0-2" is number 2 of "db-0".
+// For example, "db-0-2" has the prefix "db-0" and the ordinal 2.
 struct PodName {
   std::string prefix;
   int ordinal = 0;
 };
 std::optional<PodName> parsePodName(std::string_view name);
 
-// "https://db-0-1.db-0-peers.ns.svc:2380"; an IPv6 address gets brackets.
+// Returns a URL such as "https://db-0-1.db-0-peers.ns.svc:2380". An IPv6 address gets brackets.
 std::string urlOf(std::string_view scheme, const std::string& host, int port);
 
 struct PeerOptions {
-  std::string name;                          // of this member: its pod's
-  std::string domain;                        // "db-0-peers.ns.svc"; empty: only given hosts
-  std::map<std::string, std::string> hosts;  // member -> host, before the domain
+  std::string name;    // The name of this member's pod.
+  std::string domain;  // For example "db-0-peers.ns.svc". If it is empty, only `hosts` is used.
+  std::map<std::string, std::string> hosts;  // Maps member names to hosts, and overrides `domain`.
   int first_ordinal = 0;
   int initial_size = 3;
   int replicas = 0;             // The shard's current replica count, as far as it is known.
-  std::string scheme = "http";  // of etcd's URLs
+  std::string scheme = "http";  // The scheme of etcd's URLs.
   int client_port = 2379;
   int peer_port = 2380;
 };
 
 class Peers {
  public:
-  // The name must be one that parsePodName() reads.
+  // The member's name must be valid for parsePodName().
   Peers(PeerOptions options, base::Clock& clock);
 
   [[nodiscard]] const std::string& self() const { return options_.name; }

@@ -25,7 +25,7 @@ PeerOptions shardOf(PeerOptions peers, const std::string& group, int shard) {
 
 base::Status downloadShard(const Options& options, const Peers& peers, File& file,
                            base::Clock& clock, const std::stop_token& stop) {
-  constexpr int kAttempts = 5;  // enough for an election
+  constexpr int kAttempts = 5;  // The attempts last long enough for a leader election.
   const EtcdAccess access = etcdAccess(options, peers);
   if (base::Status checked = check(access); !checked.ok()) return checked;
   const auto etcd = makeEtcdApi(access, stop);

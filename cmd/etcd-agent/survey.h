@@ -13,11 +13,11 @@
 namespace stowage::etcd_agent {
 
 struct Survey {
-  PeerStates states;                     // without the cluster
+  PeerStates states;                     // Its field `cluster` is not set.
   std::vector<std::string> member_urls;  // client URLs of the members that have their own data
 };
 
-// Only agents with the cluster token `token` count.
+// Ignores agents whose cluster token differs from `token`.
 Survey surveyPeers(const Peers& peers, PeerClient& client, const std::string& token, Detail detail,
                    const std::stop_token& stop);
 
