@@ -38,14 +38,15 @@ namespace stowage::scheduler_cmd {
 
 namespace {
 
-// An orderly stop has three seconds in all: binds first, then what waits to be sent, then events.
+// A graceful shutdown has three seconds in total. It finishes bindings first, then other queued
+// writes, and then events.
 constexpr base::Duration kBindGrace = std::chrono::milliseconds(1500);
 constexpr base::Duration kSendGrace = std::chrono::milliseconds(400);
 constexpr base::Duration kTraceGrace = std::chrono::milliseconds(200);
 // How long a debug page waits. A decision takes milliseconds, and /livez reports a hung thread.
 constexpr base::Duration kDebugPatience = std::chrono::seconds(5);
-// Sender threads: a call to a healthy API server takes a few milliseconds, so eight of them carry
-// more binds than one API server takes.
+// A call to a healthy API server takes a few milliseconds, so eight sender threads can send more
+// bindings than one API server can handle.
 constexpr int kSenders = 8;
 // Extenders are slower than the API server, and accept fewer concurrent calls.
 constexpr int kExtenderSenders = 4;
@@ -69,7 +70,7 @@ bool needsWorkloads(const scheduling::SchedulerOptions& options) {
 
 }  // namespace
 
-// Members are destroyed in reverse: threads (last) before what they use (first).
+// The threads are the last members, so that they are destroyed before the objects that they use.
 class App::Impl {
  public:
   explicit Impl(Settings settings)
@@ -104,11 +105,12 @@ class App::Impl {
   ExtenderClients extender_clients_;
   std::unique_ptr<k8sclient::RestApiClient> version_api_;
 
-  std::unique_ptr<tracing::OtlpExporter> traces_;  // null: no tracing
+  std::unique_ptr<tracing::OtlpExporter> traces_;  // Null if tracing is off.
 
   std::unique_ptr<k8sclient::CallDispatcher> writes_;
   std::unique_ptr<k8sclient::CallDispatcher> reads_;
-  std::unique_ptr<k8sclient::CallDispatcher> extender_binds_;  // a slow extender delays no others
+  // Extenders have their own dispatcher, so that a slow one does not delay other writes.
+  std::unique_ptr<k8sclient::CallDispatcher> extender_binds_;
   std::unique_ptr<ApiBinder> binder_;
   std::unique_ptr<ExtenderBinder> extender_binder_;
   std::unique_ptr<HttpExtenders> extenders_;
@@ -136,7 +138,8 @@ class App::Impl {
   std::atomic<bool> knows_version_{false};
   std::unique_ptr<EvictionWebhook> webhook_;  // It is null if the webhook is off.
 
-  std::stop_source answers_stop_;  // ends waiting for a full inbox when the loop has ended
+  // Cancels waits for space in the loop's inbox once the loop has ended.
+  std::stop_source answers_stop_;
   std::jthread loop_thread_;
 };
 
@@ -233,7 +236,8 @@ void App::Impl::servePages() {
                     [this](const auto& call) { return snapshot_pages_->explainPage(call); });
 }
 
-// The adapters behind the scheduler's ports. Their answers go to the inbox of the loop.
+// Creates the adapters through which the scheduler calls the API server. They deliver their results
+// to the inbox of the scheduling loop.
 void App::Impl::makePorts() {
   using k8sclient::CallDispatcher;
   base::Clock& clock = foundation_.clock();
@@ -376,8 +380,7 @@ void App::Impl::addHealthChecks() {
   health.add("may-bind", HealthGroup::kReadyz, [this] { return bind_permission_->check(); });
   health.add("scheduling-loop", HealthGroup::kLivez | HealthGroup::kHealthz,
              [this]() -> base::Status {
-               // The loop comes round every second when all is quiet; a decision takes
-               // milliseconds.
+               // An idle loop wakes up every second, and a decision takes only milliseconds.
                if (loop_->sinceBeat() < std::chrono::seconds(30)) return {};
                return {base::Code::kTimeout, "the scheduling thread has not responded for 30 s"};
              });
@@ -398,7 +401,8 @@ base::Status App::Impl::start(std::function<void()> on_lost) {
   watches_->start(settings_.options.resource_claims);
   reload_->start();
   version_->start();
-  // Without routing, a scheduler may have that permission in only some namespaces.
+  // Check only if routing is on. Otherwise the scheduler may be meant to bind pods in only some
+  // namespaces.
   if (!settings_.config.rebalancing.routed_to.empty()) bind_permission_->start();
   if (foundation_.elects()) {
     foundation_.startElecting();
@@ -419,7 +423,8 @@ void App::Impl::elect(std::function<void()> on_lost) {
   const auto work = [this](const std::stop_token& stop) {
     base::log().info("leading: scheduling starts");
     decideOnce(leads_);
-    // The loop does the leader's work. Wait for the stop, then end it while still leading.
+    // The scheduling loop has its own thread. Wait for the shutdown, and then stop the loop before
+    // the lease is released.
     foundation_.clock().sleepUntil(base::SteadyTime::max(), stop);
     endScheduling();
   };
@@ -439,7 +444,7 @@ void App::Impl::stop() {
   if (version_ != nullptr) version_->stop();
   foundation_.stopElecting();
   endScheduling();
-  // The loop reads no answers any more: sender threads must not wait for the full inbox.
+  // The loop has stopped reading its inbox, so sender threads must not wait for space in it.
   answers_stop_.request_stop();
   if (webhook_ != nullptr) webhook_->stop();
   if (watches_ != nullptr) watches_->stop();

@@ -1,5 +1,6 @@
-// App: the running scheduler: client, caches, scheduling thread, senders, lease, endpoint, wired
-// together and stopped in order. start() and stop() from main; nothing here decides about pods.
+// App connects the parts of the running scheduler, and stops them in the right order: the client,
+// the caches, the scheduling thread, the senders, the lease and the HTTPS server. It makes no
+// scheduling decisions. Call start() and stop() from the main thread.
 #pragma once
 
 #include <functional>
@@ -14,18 +15,18 @@ namespace stowage::scheduler_cmd {
 
 class App final : public program::Service {
  public:
-  // Connects nothing yet; fails on credentials that cannot be read.
+  // Opens no connection yet. Fails if the credentials cannot be read.
   static base::Result<std::unique_ptr<App>> create(Settings settings);
   ~App() override;
   App(const App&) = delete;
   App& operator=(const App&) = delete;
 
-  // Serves, watches, and schedules once it leads. `on_lost` is called on a thread of ours when the
-  // lease is lost: the process must end at once.
+  // Starts the server and the watches, and schedules pods once this instance leads. If the lease is
+  // lost, a background thread calls `on_lost`, which must end the process at once.
   base::Status start(std::function<void()> on_lost) override;
 
-  // Decides no more pods, waits for the answers to binds, sends the waiting events and releases the
-  // lease. Takes at most three seconds.
+  // Stops scheduling, waits for pending bindings, sends the queued events and releases the lease.
+  // Takes at most three seconds.
   void stop() override;
 
   // Reads the configuration file at once instead of within a second.

@@ -1,5 +1,5 @@
-// IdleGangGauges: the series that name the gangs below their minimum. Thread safe. The metrics
-// registry must not be rendered after this object is destroyed.
+// IdleGangGauges exports the requests of each gang that has fewer pods than its minimum. Thread
+// safe. The metrics registry must not be rendered after this object is destroyed.
 #pragma once
 
 #include <utility>

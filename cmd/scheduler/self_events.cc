@@ -11,7 +11,7 @@ SelfEvents::SelfEvents(k8sclient::EventRecorder& recorder, k8sclient::ObjectRefe
     : recorder_(recorder),
       lease_(std::move(lease)),
       controller_(std::move(controller)),
-      // The API takes at most 128 bytes.
+      // The API server limits reportingInstance to 128 bytes.
       instance_(base::utf8Prefix(controller_ + "-" + host, 128)) {}
 
 void SelfEvents::tell(k8sclient::EventType type, const char* reason, const char* action,

@@ -1,5 +1,5 @@
-// SelfEvents: records what the scheduler reports about itself as Events of its Lease, whether or
-// not it holds one. Never blocks; may drop. Thread safe. Ownership: the recorder outlives it.
+// SelfEvents records events about the scheduler itself. They refer to its Lease, even without
+// leader election. It never blocks, and may drop events. Thread safe. The recorder must outlive it.
 #pragma once
 
 #include <string>

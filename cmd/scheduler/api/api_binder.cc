@@ -77,7 +77,7 @@ class BindWrite final : public k8sclient::ObjectCall {
   }
 
   void finished(k8sclient::CallEnd end, const base::Status& status) override {
-    // Never sent: the pod is certainly not bound by us.
+    // The request was never sent, so it cannot have bound the pod.
     if (end != k8sclient::CallEnd::kExecuted) outcome_ = BindOutcome::kFailed;
     done_(request_, outcome_, status.message());
   }

@@ -1,6 +1,6 @@
-// ApiBinder: scheduling's Binder port over the API server: POST pods/<name>/binding with the pod's
-// uid, from the dispatcher's sender threads.
-// Thread safety: bind() from any thread, never blocks. Ownership: dispatcher and api outlive it.
+// ApiBinder implements scheduling::Binder. The dispatcher's sender threads POST to
+// pods/<name>/binding, with the pod's UID. bind() is thread safe and never blocks. The dispatcher
+// and the client must outlive this object.
 #pragma once
 
 #include <functional>
@@ -30,7 +30,7 @@ class ApiBinder final : public scheduling::Binder {
   const Done done_;
 };
 
-// The body of the Binding: uid as a precondition, so that a successor of the same name is not
+// Returns the Binding. Its UID is a precondition, so that a new pod with the same name is not
 // bound.
 std::string bindingBody(const scheduling::BindRequest& request);
 

@@ -42,7 +42,7 @@ void ApiEventSink::recordNode(const scheduling::NodeEvent& event) {
 
 void ApiEventSink::record(k8sclient::EventRecord record, const std::string& controller) {
   record.reporting_controller = controller;
-  // The API takes at most 128 bytes.
+  // The API server limits reportingInstance to 128 bytes.
   record.reporting_instance = std::string(base::utf8Prefix(controller + "-" + host_, 128));
   recorder_.record(std::move(record));
 }

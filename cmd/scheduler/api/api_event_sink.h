@@ -1,5 +1,5 @@
-// ApiEventSink: scheduling's EventSink port over the client's EventRecorder.
-// Thread safety: record() from any thread, never blocks. Ownership: the recorder outlives it.
+// ApiEventSink implements scheduling::EventSink with an EventRecorder, which must outlive it.
+// record() is thread safe and never blocks.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@ namespace stowage::scheduler_cmd {
 
 class ApiEventSink final : public scheduling::EventSink {
  public:
-  // `host` ends the reportingInstance: "<schedulerName>-<host>", as upstream's.
+  // As in kube-scheduler, an event's reportingInstance is "<schedulerName>-<host>".
   ApiEventSink(k8sclient::EventRecorder& recorder, std::string host)
       : recorder_(recorder), host_(std::move(host)) {}
   void record(const scheduling::PodEvent& event) override;

@@ -102,7 +102,8 @@ class EvictionWrite final : public k8sclient::ObjectCall {
   }
 
  private:
-  // Sets outcome_ to kGone if there is no pod left to delete.
+  // Sets the victim's DisruptionTarget condition. Sets outcome_ to kGone if the pod no longer
+  // exists.
   base::Status mark(const std::stop_token& stop) {
     for (int tries = 1;; ++tries) {
       base::Status written = writePodStatus(api_, *eviction_.mark, stop);
@@ -111,7 +112,7 @@ class EvictionWrite final : public k8sclient::ObjectCall {
         outcome_ = WriteOutcome::kGone;
         return {};
       }
-      // Too many others write to the pod.
+      // A conflict means that other clients keep updating the pod, so try again.
       if (written.code() == base::Code::kConflict && tries < kMarkTries) continue;
       outcome_ = WriteOutcome::kFailed;
       return written;

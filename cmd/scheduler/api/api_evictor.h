@@ -1,8 +1,8 @@
-// ApiEvictor: scheduling's Evictor port over the API server. A victim gets the condition
-// DisruptionTarget and is then deleted with its uid as a precondition, so that a successor of the
-// same name is left alone (upstream deletes by name; docs/reference/deviations.md).
-// Thread safety: nominate() and evict() from any thread, never block. Ownership: dispatcher and api
-// outlive it.
+// ApiEvictor implements scheduling::Evictor. It gives a victim the condition DisruptionTarget, and
+// then deletes it with its UID as a precondition, so that a new pod with the same name is safe.
+// kube-scheduler deletes by name only (docs/reference/deviations.md).
+// nominate() and evict() are thread safe and never block. The dispatcher and the client must
+// outlive this object.
 #pragma once
 
 #include <functional>
@@ -16,7 +16,7 @@ namespace stowage::scheduler_cmd {
 
 class ApiEvictor final : public scheduling::Evictor {
  public:
-  // Called once for each call that was taken, on a sender thread.
+  // Called once for each accepted call, on a sender thread.
   using Nominated = std::function<void(const scheduling::PodRef&, scheduling::WriteOutcome,
                                        const std::string& message)>;
   using Evicted = std::function<void(const scheduling::Eviction&, scheduling::WriteOutcome,
@@ -39,7 +39,7 @@ class ApiEvictor final : public scheduling::Evictor {
   const Evicted evicted_;
 };
 
-// DeleteOptions with the pod's uid as a precondition; its grace period is its own.
+// Returns DeleteOptions with the pod's UID as a precondition. The pod's own grace period applies.
 std::string deletionBody(const scheduling::PodRef& pod);
 
 }  // namespace stowage::scheduler_cmd

@@ -93,7 +93,7 @@ WriteRequest requestOf(const ObjectWrite& write, const Change& change) {
       .path = k8sclient::resourcePath(resourceOf(change), write.ns.view(), write.name.view(),
                                       writesStatus(write) ? "status" : ""),
       .body = patch.dump(-1, ' ', false, Json::error_handler_t::replace)};
-  // A strategic merge keeps the conditions of others.
+  // A strategic merge patch keeps the conditions that other controllers have set.
   if (writesStatus(write)) request.content_type = "application/strategic-merge-patch+json";
   return request;
 }
@@ -102,7 +102,7 @@ WriteRequest requestOf(const ObjectWrite& write) {
   return std::visit([&](const auto& change) { return requestOf(write, change); }, write.change);
 }
 
-// The decoder of namespaces reads metadata alone, so it serves for any kind.
+// The Namespace decoder reads only metadata, so it works for objects of any kind.
 base::Result<std::string> versionIn(std::string_view body) {
   kubeapi::Decoder<kubeapi::Namespace> decoder;
   auto object = decoder.object(body);

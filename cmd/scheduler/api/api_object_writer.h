@@ -1,8 +1,8 @@
-// ApiObjectWriter: scheduling's ObjectWriter port over the API server: a merge PATCH that carries
-// the resourceVersion of the decision as its precondition, so that it fails with 409 when anything
-// changed the object in between. A patch and not a PUT of the whole object, because only the fields
-// that decide are kept in memory (docs/reference/deviations.md).
-// Thread safety: write() from any thread, never blocks. Ownership: dispatcher and api outlive it.
+// ApiObjectWriter implements scheduling::ObjectWriter with merge patches. Each has the
+// resourceVersion that the decision was based on as a precondition, so it fails with 409 if the
+// object has changed since. A PUT is impossible, because the scheduler keeps only the fields that
+// it needs (docs/reference/deviations.md).
+// write() is thread safe and never blocks. The dispatcher and the client must outlive this object.
 #pragma once
 
 #include <functional>

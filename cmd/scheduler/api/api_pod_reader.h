@@ -1,6 +1,6 @@
-// ApiPodReader: scheduling's PodReader port over the API server: a consistent GET of one pod, from
-// the dispatcher's sender threads.
-// Thread safety: refetch() from any thread, never blocks. Ownership: dispatcher and api outlive it.
+// ApiPodReader implements scheduling::PodReader with a consistent GET of one pod, which runs on the
+// dispatcher's sender threads. refetch() is thread safe and never blocks. The dispatcher and the
+// client must outlive this object.
 #pragma once
 
 #include <functional>
@@ -21,8 +21,8 @@ class ApiPodReader final : public scheduling::PodReader {
   using Done =
       std::function<void(const scheduling::PodRef&, const std::optional<kubeapi::PodPtr>&)>;
 
-  // `dispatcher` should not be the one that carries writes: a read must not wait behind them, nor
-  // be taken for one.
+  // Use a different `dispatcher` than for writes, so that a read neither waits behind a write nor
+  // is mistaken for one.
   ApiPodReader(k8sclient::CallDispatcher& dispatcher, k8sclient::ApiClient& api, Done done)
       : dispatcher_(dispatcher), api_(api), done_(std::move(done)) {}
   bool refetch(const scheduling::PodRef& pod) override;

@@ -62,7 +62,7 @@ std::string statusPatchBody(const PodStatusPatch& patch) {
   body += R"(},"status":{)";
   if (patch.nominated_node) {
     body += R"("nominatedNodeName":)";
-    // null removes the field: a merge patch cannot set it to absent otherwise.
+    // A merge patch removes a field by setting it to null.
     if (patch.nominated_node->empty()) {
       body += "null";
     } else {

@@ -1,8 +1,9 @@
-// ApiStatusWriter: scheduling's PodStatusWriter port over the API server: a strategic-merge PATCH
-// of pods/<name>/status that carries metadata.uid, so that it cannot land on a successor of the
-// same name (upstream's can; docs/reference/deviations.md). Waiting patches of one pod are merged.
-// Thread safety: patchStatus() from any thread, never blocks. Ownership: dispatcher, api and the
-// counter outlive it.
+// ApiStatusWriter implements scheduling::PodStatusWriter with strategic merge patches of
+// pods/<name>/status. Unlike kube-scheduler's, each patch has the pod's UID, so that it cannot
+// change a new pod with the same name (docs/reference/deviations.md). Queued patches for one pod
+// are merged.
+// patchStatus() is thread safe and never blocks. The constructor's arguments must outlive this
+// object.
 #pragma once
 
 #include <stop_token>
@@ -30,8 +31,8 @@ class ApiStatusWriter final : public scheduling::PodStatusWriter {
 
 std::string statusPatchBody(const scheduling::PodStatusPatch& patch);
 
-// Sends the patch and waits for the answer. kNotFound: the pod was deleted, even if another one has
-// its name now.
+// Sends the patch and waits for the response. Returns kNotFound if the pod was deleted, even if a
+// new pod has the same name.
 base::Status writePodStatus(k8sclient::ApiClient& api, const scheduling::PodStatusPatch& patch,
                             const std::stop_token& stop);
 

@@ -6,7 +6,8 @@ namespace stowage::scheduler_cmd {
 namespace {
 
 constexpr base::Duration kPermissionInterval = std::chrono::seconds(15);
-// A tool that replaces a ClusterRoleBinding deletes it for a moment.
+// One refusal is not enough, because tools that replace a ClusterRoleBinding delete it for a
+// moment.
 constexpr int kRefusalsUntilUnready = 3;
 
 constexpr const char* kBindReview =

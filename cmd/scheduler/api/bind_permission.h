@@ -1,6 +1,6 @@
-// BindPermission asks the API server regularly whether the scheduler may still bind pods. Its Lease
-// depends on another role, so it can go on leading without that permission. A standby binds
-// nothing, so it has no other way to notice. Thread safe. Its arguments outlive it.
+// BindPermission regularly asks the API server whether the scheduler may still bind pods. Without
+// this check, a leader could keep its Lease, which another role covers, and a standby would never
+// notice the loss. Thread safe. The constructor's arguments must outlive it.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,5 @@
-// The requests for the writes of plugin DynamicResources. Changes are merge patches: a PUT would
-// drop what drivers have written into the status. Pure.
+// Builds the API requests for the writes of the DynamicResources plugin. Changes are merge patches,
+// because a PUT would drop what drivers have written into the status. A pure function.
 #pragma once
 
 #include <string>

@@ -12,19 +12,20 @@ namespace stowage::scheduler_cmd {
 namespace {
 
 constexpr std::string_view kProtobufMagic{"k8s\0", 4};
-// Tags of fields that have a length: the field's number times 8, plus 2.
-constexpr char kTypeMetaTag = 0x0a;     // of runtime.Unknown
-constexpr char kRawTag = 0x12;          // of runtime.Unknown
-constexpr char kMetadataTag = 0x0a;     // of ResourceClaim
-constexpr char kSpecTag = 0x12;         // of ResourceClaim
-constexpr char kStatusTag = 0x1a;       // of ResourceClaim
-constexpr char kReservedForTag = 0x12;  // of ResourceClaimStatus
-constexpr char kApiGroupTag = 0x0a;     // of ResourceClaimConsumerReference, as the next three
+// The tags of length-delimited protobuf fields. Each is the field's number times 8, plus 2.
+constexpr char kTypeMetaTag = 0x0a;     // in runtime.Unknown
+constexpr char kRawTag = 0x12;          // in runtime.Unknown
+constexpr char kMetadataTag = 0x0a;     // in ResourceClaim
+constexpr char kSpecTag = 0x12;         // in ResourceClaim
+constexpr char kStatusTag = 0x1a;       // in ResourceClaim
+constexpr char kReservedForTag = 0x12;  // in ResourceClaimStatus
+// This and the next three are in ResourceClaimConsumerReference.
+constexpr char kApiGroupTag = 0x0a;
 constexpr char kResourceTag = 0x1a;
 constexpr char kNameTag = 0x22;
 constexpr char kUidTag = 0x2a;
-constexpr char kVersionTag = 0x32;    // of ObjectMeta
-constexpr char kFinalizerTag = 0x72;  // of ObjectMeta
+constexpr char kVersionTag = 0x32;    // in ObjectMeta
+constexpr char kFinalizerTag = 0x72;  // in ObjectMeta
 
 std::string protobufField(char tag, std::string_view value) {
   std::string out(1, tag);
@@ -78,7 +79,8 @@ std::optional<std::string> withConsumers(std::string_view claim,
          protobufField(kStatusTag, status) + std::string(claim);
 }
 
-// Protobuf merges a second metadata into the first: it replaces the version and extends the list.
+// Changes are appended as a second `metadata` field, which protobuf merges into the first. That
+// replaces the resourceVersion and extends the list of finalizers.
 std::optional<std::string> changedClaim(std::string_view in, const scheduling::ObjectWrite& write) {
   if (!in.starts_with(kProtobufMagic)) return std::nullopt;
   in.remove_prefix(kProtobufMagic.size());
@@ -105,7 +107,7 @@ bool needsUpdate(const scheduling::ObjectWrite& write, const k8sclient::ApiError
   };
   const bool immutable =
       says(422, "field is immutable") || says(422, "cannot be modified once set");
-  // The data that a driver reports for a device are raw bytes, too, and only it may change them.
+  // The device data in a claim's status are also raw bytes, and only the driver may change them.
   if (const auto* status = claimChangeOf<scheduling::SetClaimStatus>(write))
     return status->allocate == nullptr && !status->deallocate &&
            (immutable || says(422, "resourceclaims/driver") || says(403, "resourceclaims/driver"));

@@ -14,8 +14,8 @@ namespace stowage::scheduler_cmd {
 
 bool needsUpdate(const scheduling::ObjectWrite& write, const k8sclient::ApiError& error);
 
-// A GET and a PUT of `path`, which add the finalizer or set reservedFor. It ends in a conflict
-// unless the claim still has the version of the write.
+// Adds the finalizer or sets reservedFor, with a GET and a PUT of `path`. Fails with a conflict if
+// the claim no longer has the resourceVersion of `write`.
 k8sclient::ApiResult<std::string> updateClaim(k8sclient::ApiClient& api, const std::string& path,
                                               const scheduling::ObjectWrite& write,
                                               const k8sclient::CallOptions& options,

@@ -23,7 +23,7 @@ std::string joined(const std::vector<std::string>& parts) {
   return out;
 }
 
-// Each line of `text` as a YAML comment.
+// Turns each line of `text` into a YAML comment.
 std::string commented(const std::string& text) {
   std::string out = "# ";
   for (const char c : text) {

@@ -30,7 +30,8 @@ class ConfigReload {
     config::ConfigOverrides overrides;
     std::string text;  // The file's content when the program started.
   };
-  // Applies the new configuration from the next decision on. An error: the old one stays.
+  // Applies the new configuration, starting with the next decision. After an error, the old
+  // configuration stays in use.
   using Apply = std::function<base::Status(const config::SchedulerConfig&)>;
   ConfigReload(Source source, config::SchedulerConfig in_use, Apply apply, SelfEvents& events,
                base::Clock& clock, base::MetricSink& metrics);
@@ -47,8 +48,8 @@ class ConfigReload {
   bool look();
   // Reloads the file and the files that it names, even if they have not changed.
   void readAgain();
-  // The configuration in use as YAML, with a comment on what became of the last change. Plugins
-  // are listed as by a kube-scheduler with these features.
+  // Returns the configuration in use as YAML, with a comment on the result of the last reload. The
+  // list of plugins is the one that kube-scheduler would show with these features.
   [[nodiscard]] std::string configz(const kubeapi::SchedulerFeatures& features = {}) const;
 
  private:
@@ -66,19 +67,19 @@ class ConfigReload {
   base::Gauge& restart_;
   const config::SchedulerConfig at_start_;
 
-  base::Mutex looking_;  // one look at a time
+  base::Mutex looking_;  // Allows only one reload at a time.
   std::string last_seen_ GUARDED_BY(looking_);
-  // Certificates of extenders, which the file only names.
+  // The last contents of the certificate files that the configuration names for extenders.
   std::string last_files_ GUARDED_BY(looking_);
   std::string refusal_ GUARDED_BY(looking_);  // Why the file was last refused, or "".
   base::SteadyTime refused_at_ GUARDED_BY(looking_) = {};
   mutable base::Mutex mutex_;
   config::SchedulerConfig in_use_ GUARDED_BY(mutex_);
-  std::string remark_ GUARDED_BY(mutex_);  // lines for configz()
+  std::string remark_ GUARDED_BY(mutex_);  // The comment that configz() shows.
   std::jthread thread_;
 };
 
-// Fields of `next` that a running scheduler does not take over from `in_use`.
+// Returns the fields that differ between the two configurations and need a restart to take effect.
 std::vector<std::string> restartFields(const config::SchedulerConfig& in_use,
                                        const config::SchedulerConfig& next);
 

@@ -15,7 +15,7 @@ using k8sclient::EventType;
 using kubeapi::kNewestSchedulerMinor;
 using kubeapi::kOldestSchedulerMinor;
 
-constexpr int kOldestServerMinor = 34;  // of the API servers that are supported
+constexpr int kOldestServerMinor = 34;  // The oldest supported version of the API server.
 constexpr const char* kVersionAction = "Following";
 constexpr const char* kGateMetric = "kubernetes_feature_enabled";
 constexpr const char* kGateHelp =
@@ -23,8 +23,8 @@ constexpr const char* kGateHelp =
 constexpr base::Duration kLongestPeriod = std::chrono::seconds(10);
 constexpr base::Duration kFirstPeriod = std::chrono::seconds(1);
 constexpr base::Duration kVersionTimeout = std::chrono::seconds(5);
-// While nothing answers, there is nothing to decide. If only /version fails, decisions begin. An
-// API server that has just started refuses for a moment what every user may read.
+// How long to wait for /version before scheduling starts with the newest supported version. The
+// wait is needed because an API server that has just started briefly refuses even public paths.
 constexpr base::Duration kFirstAnswer = std::chrono::seconds(30);
 
 // Returns a polling period short enough that a server of the old version is rarely missed.
@@ -63,7 +63,7 @@ void EmulatedVersion::start() {
     const base::Duration period = periodOf(settings_.delay);
     do {
       look(stop);
-      // No pod is decided before the first answer.
+      // Poll more often until the first answer, because scheduling waits for it.
     } while (clock_.sleepFor(choice_.followed() ? period : std::min(period, kFirstPeriod), stop));
   });
 }
@@ -120,7 +120,8 @@ void EmulatedVersion::follow(const ServerVersion& server) {
   take(minor, server.minors.binary);
 }
 
-// Later answers take effect at once: no server has been followed yet.
+// Falls back to the newest supported version. The fallback is not recorded in choice_, so the first
+// real answer replaces it without the usual delay.
 void EmulatedVersion::failed(const std::string& why, bool for_good) {
   if (applied_ || (!for_good && clock_.now() - created_ < kFirstAnswer)) return;
   const std::string note = fmt::format(

@@ -1,10 +1,10 @@
-// EmulatedVersion: the version of kube-scheduler as which the scheduler decides, with the feature
-// gates. It is the version of the API server (server_version.h), unless --emulated-version pins it.
-// If the API server emulates an older version, the gates are those of that version.
-// For a server outside the supported versions, the nearest supported one holds. Each change is
-// logged, recorded as an event, and shown by metrics and /statusz.
-// Thread safety: start() and stop() from one owner, look() from one thread; the rest from any.
-// Ownership: api, events, clock and metrics outlive it.
+// EmulatedVersion chooses the version of kube-scheduler that the scheduler emulates, and its
+// feature gates. It follows the API server (server_version.h), unless --emulated-version pins the
+// version. If the API server itself emulates an older version, the gates are those of that version.
+// For an unsupported server, the nearest supported version applies. Each change is logged, recorded
+// as an event, and shown in metrics and at /statusz.
+// Call start() and stop() from one thread, and look() from one thread. The other methods are thread
+// safe. The client, the events, the clock and the metrics must outlive this object.
 #pragma once
 
 #include <functional>
@@ -28,16 +28,18 @@ namespace stowage::scheduler_cmd {
 class EmulatedVersion {
  public:
   struct Settings {
-    std::optional<int> pinned;  // 36 is 1.36; absent: follow the API server
+    // A minor version, such as 36 for 1.36. If it is absent, the scheduler follows the API server.
+    std::optional<int> pinned;
     config::FeatureGates gates;
-    // How long only servers of another version must have answered before it is followed.
+    // The scheduler switches to a new version only after all answers have had it for this long.
     base::Duration delay = std::chrono::minutes(5);
   };
   // Called with the features that apply from now on. The first call also signals that the version
   // is known.
   using Apply = std::function<void(const kubeapi::SchedulerFeatures&)>;
 
-  // `api` opens a connection for each call: behind a load balancer, other servers answer, too.
+  // `api` must open a new connection for each call, so that it reaches all API servers behind a
+  // load balancer.
   EmulatedVersion(Settings settings, k8sclient::ApiClient& api, Apply apply, SelfEvents& events,
                   base::Clock& clock, base::MetricSink& metrics);
   ~EmulatedVersion() { stop(); }
@@ -51,8 +53,8 @@ class EmulatedVersion {
   void look(const std::stop_token& stop);
 
   [[nodiscard]] kubeapi::SchedulerFeatures features() const;
-  [[nodiscard]] std::string name() const;  // "1.37"
-  // The metric kubernetes_feature_enabled, as kube-scheduler of this version has it.
+  [[nodiscard]] std::string name() const;  // For example "1.37".
+  // Describes the metric kubernetes_feature_enabled, which matches that of kube-scheduler.
   static base::MetricFamily gateFamily();
   [[nodiscard]] serving::SeriesFamily gates() const;
 

@@ -40,7 +40,8 @@ constexpr const char* kFooter =
 using kubeapi::kNewestSchedulerMinor;
 using kubeapi::kOldestSchedulerMinor;
 
-// "1.37", and "kube=1.37" as Kubernetes' servers take it; nullopt: no supported version.
+// Parses "1.37", or "kube=1.37" as Kubernetes components accept it. Returns nullopt unless the
+// version is supported.
 std::optional<int> minorOf(std::string_view text) {
   if (text.starts_with("kube=")) text.remove_prefix(5);
   if (!text.starts_with("1.")) return std::nullopt;
@@ -54,7 +55,8 @@ std::optional<int> minorOf(std::string_view text) {
 
 std::string shown(std::string_view text) { return base::jsonString(base::utf8Prefix(text, 80)); }
 
-// The version whose behaviour the scheduler has. `gates`: as typed.
+// Adds the flags for the emulated version and its feature gates. `gates` receives the unparsed
+// gates.
 void addVersionFlags(CLI::App& app, Options& options, std::vector<std::string>& gates) {
   app.add_option_function<std::string>(
          "--emulated-version",

@@ -14,18 +14,19 @@
 namespace stowage::scheduler_cmd {
 
 struct Options : program::CommonOptions {
-  Options() { secure_port = 10259; }  // kube-scheduler's
+  Options() { secure_port = 10259; }  // The same port as kube-scheduler's.
   std::string config_file;
   std::optional<std::string> scheduler_name;
   config::FeatureGates feature_gates;
-  // The minor version of kube-scheduler to emulate: 37 is 1.37. Absent: the API server's.
+  // The minor version of kube-scheduler to emulate, such as 37 for 1.37. It defaults to that of the
+  // API server.
   std::optional<int> emulated_minor;
   base::Duration emulated_version_delay = std::chrono::minutes(5);
   bool verify_caches = false;
   bool resource_claims = true;
   int eviction_webhook_port = 0;  // 0 turns the webhook off.
   std::string eviction_webhook_cert_dir;
-  std::string tracing_endpoint;  // empty: attempts are not traced
+  std::string tracing_endpoint;  // If it is empty, scheduling attempts are not traced.
   std::uint32_t tracing_per_million = 1'000'000;
 };
 

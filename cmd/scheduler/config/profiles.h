@@ -1,4 +1,4 @@
-// What the scheduler takes from the configuration: profiles and extenders. Pure.
+// Converts the configuration into the scheduler's profiles and extenders. Pure functions.
 #pragma once
 
 #include <cstddef>
@@ -10,11 +10,11 @@
 
 namespace stowage::scheduler_cmd {
 
-// NodeResourcesFit ignores the resources that extenders manage alone (ignoredByScheduler), and
-// DefaultPreemption learns which namespaces are routed.
+// Also tells NodeResourcesFit to ignore the resources that only extenders manage
+// (ignoredByScheduler), and tells DefaultPreemption which namespaces are routed to Stowage.
 std::vector<scheduling::Profile> schedulingProfiles(const config::SchedulerConfig& config);
-// Positions in the configuration's `extenders` in the order in which they are asked: those that may
-// be ignored come last. Source: kube-scheduler scheduler.go (buildExtenders), v1.36.3.
+// Returns the indexes of the configured extenders in the order in which they are called. Ignorable
+// extenders come last, as in kube-scheduler's buildExtenders (scheduler.go, v1.36.3).
 std::vector<std::size_t> extenderOrder(const config::SchedulerConfig& config);
 // Returns the extenders in the order of extenderOrder().
 std::vector<scheduling::ExtenderSpec> extenderSpecs(const config::SchedulerConfig& config);

@@ -16,7 +16,7 @@ std::string textOf(const Json& object, const char* field) {
   return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
 }
 
-// "36", or "36+" with changes of a provider. 0: no minor version.
+// Parses "36", or "36+" as some providers write it. Returns 0 if the text is not a minor version.
 int minorOf(const std::string& text) {
   int minor = 0;
   std::from_chars(text.data(), text.data() + text.size(), minor);
@@ -45,7 +45,8 @@ base::Result<ServerVersion> readServerVersion(std::string_view json) {
 }
 
 bool VersionChoice::answered(ServerMinors minors, base::SteadyTime now) {
-  // An API server that did not answer may have had the old version.
+  // After a long gap between answers, restart the delay, because the unanswered requests may have
+  // gone to a server with the old version.
   const bool silence = now - last_answer_ > patience_ / 2;
   last_answer_ = now;
   if (followed_ == minors) {

@@ -1,11 +1,11 @@
-// Which version of Kubernetes runs the API server, and whose version the scheduler follows.
+// Reads the API server's version, and decides when the scheduler switches to a new one.
 //
 // While a control plane is upgraded, API servers of two versions answer behind one address:
 //
 //   1.36 36 36 37 36 37 37 36 37 37 37 37 ... 37   follow 1.37
 //                             └── only 1.37 ──┘
 //
-// The scheduler then changes its version once, and not with each answer. Pure.
+// The scheduler must then switch only once, and not with each answer. This file does no I/O.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@
 
 namespace stowage::scheduler_cmd {
 
-// 36 is 1.36. They differ for an API server with --emulated-version.
+// Minor versions, such as 36 for 1.36. The two differ if the API server has --emulated-version.
 struct ServerMinors {
   int binary = 0;
   int emulated = 0;
@@ -29,13 +29,13 @@ struct ServerVersion {
   std::string name;  // "v1.36.3", or "v1.37.3 and emulates 1.36"
 };
 
-// The answer to GET /version. An error: this is no version of Kubernetes 1.
+// Parses the response to GET /version. Fails unless it describes a version 1.x of Kubernetes.
 base::Result<ServerVersion> readServerVersion(std::string_view json);
 
-// VersionChoice: not thread safe.
+// VersionChoice decides which of the reported versions to follow. Not thread safe.
 class VersionChoice {
  public:
-  // `patience`: how long only servers of another version must have answered.
+  // A new version is followed only after all answers have had it for the duration `patience`.
   explicit VersionChoice(base::Duration patience) : patience_(patience) {}
 
   // Records a server's answer. Returns true if the scheduler should switch to this version, as it

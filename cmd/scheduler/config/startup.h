@@ -15,7 +15,7 @@ namespace stowage::scheduler_cmd {
 struct Settings {
   Options options;
   config::SchedulerConfig config;
-  std::string config_text;  // of the file that it was read from
+  std::string config_text;  // The contents of the configuration file.
   k8sclient::ClientConfig client;
   std::string lease_namespace;
 };
@@ -23,7 +23,8 @@ struct Settings {
 // Returns the flags that override the configuration file.
 config::ConfigOverrides overridesOf(const Options& options);
 base::Result<Settings> loadSettings(const Options& options);
-// Events about the scheduler itself are events of its lease, whether or not it holds one.
+// Returns a reference to the scheduler's Lease. Events about the scheduler itself refer to that
+// Lease, even without leader election.
 k8sclient::ObjectReference leaseOf(const Settings& settings);
 
 }  // namespace stowage::scheduler_cmd

@@ -8,7 +8,8 @@
 
 namespace stowage::scheduler_cmd {
 
-// Anybody can send a request, so it only names the pod. All facts come from the caches.
+// Requests are not authenticated, so only the pod's name is taken from them. All other facts come
+// from the caches.
 struct EvictionRequest {
   std::string uid;  // It identifies the request, not the pod.
   std::string ns;

@@ -41,7 +41,8 @@ bool usesTemplateHash(const kubeapi::LabelSelector& selector) {
   });
 }
 
-// Only the few selectors that use pod-template-hash can tell a released pod from its siblings.
+// Indexes only the selectors that use pod-template-hash, because only those can distinguish a
+// released pod from the other pods of its ReplicaSet.
 IndexKeys keysIfSelectsByHash(bool selects) {
   return selects ? IndexKeys{snapshot::kTemplateHash} : IndexKeys();
 }

@@ -35,7 +35,7 @@ EvictionMetrics::EvictionMetrics(base::MetricSink& metrics)
 DroppedCalls::DroppedCalls(base::MetricSink& metrics)
     : errors_(evictionCounter(metrics, "error")) {}
 
-// A connection that the client breaks may be a mere probe of the port.
+// A connection that the client closes is not an error, because it may be just a probe of the port.
 base::Counter& DroppedCalls::counter(const std::string& name, const std::string& help,
                                      const base::MetricLabels& labels) {
   const bool is_error =
@@ -73,7 +73,8 @@ std::string EvictionHandler::review(const EvictionRequest& request,
 
   reviewer_.report(*pod, verdict);
   const kubeapi::ObjectMeta& meta = pod->meta;
-  // The reason can name other objects, and the caller is not authenticated.
+  // The warning omits the reason, which can name other objects, because the caller is not
+  // authenticated.
   return allowingReview(
       request,
       fmt::format(

@@ -8,7 +8,8 @@
 namespace stowage::scheduler_cmd {
 namespace {
 
-// kubectl stowage check reads the event of a failed self-test.
+// The event of a failed self-test is repeated before it expires, because `kubectl stowage check`
+// reads it.
 constexpr base::Duration kSelfTestEventRefresh = std::chrono::minutes(30);
 
 base::MetricFamily webhookCertificateFamily() {
@@ -29,7 +30,7 @@ serving::ServingOptions webhookServingOptions(const Options& options) {
   serving.flags.port = "--eviction-webhook-port";
   serving.flags.cert = serving.flags.key = "--eviction-webhook-cert-dir";
   serving.limits.puts = false;
-  // A review has about one KiB, plus the groups of its user.
+  // An AdmissionReview has about one KiB, plus the names of the user's groups.
   serving.limits.post_bytes = std::size_t{256} * 1024;
   // A drain evicts all pods of a node at once, and a dropped request is an allowed eviction.
   // Each eviction makes two calls. Both limits together stay below the usual 1024 open files.

@@ -30,8 +30,8 @@ class EvictionWebhook final : private k8sclient::CacheHandler<kubeapi::Pod> {
     serving::AccessReviewer& reviewer;
     std::function<std::shared_ptr<const config::SchedulerConfig>()> config;
     const std::atomic<bool>& leads;
-    // The webhook keeps this true unless its self-test fails. It starts as true, so that a new
-    // leader starts no pod for a mere cordon.
+    // True unless the webhook's self-test fails. It starts as true, so that a new leader does not
+    // start replacement pods for a node that is only cordoned.
     std::atomic<bool>& works;
   };
 

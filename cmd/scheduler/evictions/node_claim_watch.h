@@ -1,6 +1,7 @@
-// NodeClaimWatch is the informer of Karpenter's NodeClaims. Without it, holds keep their short
-// limits, so neither an answer nor the scheduler's readiness waits for it. One thread calls
-// start(), and any thread may call list(). Its arguments outlive it.
+// NodeClaimWatch is the informer for Karpenter's NodeClaims. Without its data, the webhook just
+// holds evictions for the usual, shorter time, so neither the webhook nor readiness waits for it.
+// One thread calls start(), and any thread may call list(). The constructor's arguments must
+// outlive it.
 #pragma once
 
 #include <vector>

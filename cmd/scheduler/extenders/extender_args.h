@@ -1,5 +1,5 @@
-// What extenders are sent: ExtenderArgs, ExtenderPreemptionArgs and ExtenderBindingArgs of
-// k8s.io/kube-scheduler extender/v1 as JSON, whose field names are Go's. Pure functions.
+// Builds the JSON requests for extenders: ExtenderArgs, ExtenderPreemptionArgs and
+// ExtenderBindingArgs of k8s.io/kube-scheduler/extender/v1, with Go's field names. Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ std::string nodeNamesArgs(std::string_view pod, std::span<const base::Symbol> na
 
 struct VictimsArgs {
   base::Symbol node;
-  std::vector<std::string> pods;  // complete objects, or uids
+  std::vector<std::string> pods;  // Either complete objects as JSON, or UIDs.
   std::int64_t violations = 0;
 };
 std::string victimsArgs(std::string_view pod, std::span<const VictimsArgs> nodes);

@@ -1,8 +1,8 @@
-// ExtenderBinder: scheduling's Binder port when an extender binds pods. Pods in which the extender
-// is interested are sent to it by separate sender threads, since it may be slow. ApiBinder binds
-// all others. Thread safety: all from one thread, the scheduling one; never blocks. Ownership: all
-// references outlive it. Source: kube-scheduler schedule_one.go (extendersBinding) and extender.go
-// (Bind), v1.36.3.
+// ExtenderBinder implements scheduling::Binder if an extender binds pods. It sends the pods that
+// the extender manages from separate threads, because the extender may be slow, and passes all
+// others to ApiBinder. Call it only from the scheduling thread. It never blocks, and everything
+// that it refers to must outlive it.
+// It follows kube-scheduler v1.36.3: schedule_one.go (extendersBinding) and extender.go (Bind).
 #pragma once
 
 #include "cmd/scheduler/api/api_binder.h"

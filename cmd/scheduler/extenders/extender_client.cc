@@ -123,7 +123,7 @@ tl::expected<std::string, ExtenderClient::Failure> ExtenderClient::post(
   const std::string url = fmt::format("{}/{}", prefix, verb);
   k8sclient::HttpRequest request;
   request.method = k8sclient::Method::kPost;
-  request.target = fmt::format("/{}", verb);  // the transport knows the prefix
+  request.target = fmt::format("/{}", verb);  // The transport adds the URL prefix.
   request.content_type = "application/json";
   request.body = std::move(body);
   const base::SteadyTime start = clock_.now();

@@ -17,7 +17,7 @@ namespace {
 using base::Symbol;
 using scheduling::ExtenderAnswer;
 
-// Extenders give 0 to 10, our scores go to 100.
+// Extenders score from 0 to 10, and the scheduler's plugins from 0 to 100.
 constexpr std::int64_t kScoreScale = 10;
 
 std::int64_t saturated(std::int64_t sum, std::int64_t score, std::int64_t weight) {
@@ -128,7 +128,9 @@ bool ExtenderConversation::take(ExtenderClient& client,
   if (kept) {
     for (const std::string& name : *kept) {
       if (!asked.contains(Symbol(name))) {
-        if (!by_name) continue;  // upstream checks names only, and would take the node
+        // Ignore an unknown node object. kube-scheduler would use it, because it checks only lists
+        // of names.
+        if (!by_name) continue;
         return skips(client, client.config().filter_verb,
                      fmt::format("extender \"{}\" claims a filtered node \"{}\" which is not found "
                                  "in the input node list",

@@ -24,7 +24,7 @@ using ExtenderClients = std::vector<std::shared_ptr<ExtenderClient>>;
 
 class ExtenderConversation {
  public:
-  // `clients` by position in the configuration.
+  // `clients` must be in the order to which the question's extender indexes refer.
   ExtenderConversation(const scheduling::ExtenderQuestion& question, const ExtenderClients& clients,
                        k8sclient::ApiClient& api, const std::stop_token& stop)
       : question_(question), clients_(clients), api_(api), stop_(stop) {}
@@ -57,12 +57,12 @@ class ExtenderConversation {
   const std::stop_token stop_;
 
   scheduling::ExtenderAnswer answer_;
-  std::string pod_;                 // as JSON
+  std::string pod_;                 // The pod as JSON.
   std::vector<base::Symbol> left_;  // The nodes that all extenders so far have allowed.
   std::unordered_map<base::Symbol, std::string> raw_nodes_;
   bool has_raw_nodes_ = false;
-  std::vector<VictimsArgs> candidates_;  // pods by uid
-  // By uid, as JSON: victims that extenders chose beside those of the question.
+  std::vector<VictimsArgs> candidates_;  // The victims are given as UIDs.
+  // Victims that extenders added to the scheduler's own choice, as JSON keyed by UID.
   std::unordered_map<std::string, std::string> other_victims_;
 };
 

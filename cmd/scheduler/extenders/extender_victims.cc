@@ -44,7 +44,7 @@ base::Result<std::string> ExtenderConversation::victimsBody(ExtenderClient& clie
     for (std::string& pod : node.pods) {
       const auto ref = known.find(pod);
       if (ref == known.end()) {
-        pod = other_victims_.at(pod);  // findVictims() has seen it
+        pod = other_victims_.at(pod);  // findVictims() has stored this pod.
         continue;
       }
       auto raw = rawPod(api_, ref->second, stop_);
@@ -98,7 +98,8 @@ base::Status ExtenderConversation::findVictims(ExtenderClient& client,
 bool ExtenderConversation::takeVictims(ExtenderClient& client,
                                        std::vector<kubeapi::ExtenderMetaVictims> nodes) {
   std::unordered_set<Symbol> asked;
-  // A node that was sent without victims may stay so, because a later extender may add some.
+  // A node that was sent without victims may come back without any, because a later extender may
+  // add some.
   std::unordered_set<Symbol> without_victims;
   for (const VictimsArgs& candidate : candidates_) {
     asked.insert(candidate.node);

@@ -1,7 +1,6 @@
-// HttpExtenders: scheduling's port to extenders over HTTP, on a thread of its own: one question at
-// a time.
-// Thread safety: ask() from any thread, never blocks. Ownership: `api` outlives it; stop() or the
-// destructor ends the thread and whatever call is under way.
+// HttpExtenders implements scheduling::ExtenderCaller. It calls the extenders from its own thread,
+// for one request at a time. ask() is thread safe and never blocks. stop() or the destructor
+// cancels the running call and ends the thread. `api` must outlive this object.
 #pragma once
 
 #include <condition_variable>
@@ -28,7 +27,7 @@ base::Result<ExtenderClients> openExtenders(const config::SchedulerConfig& confi
 
 class HttpExtenders final : public scheduling::ExtenderCaller {
  public:
-  // Called once for each question taken, on the thread of this object; not after stop().
+  // Called on this object's thread, once for each accepted question, but never after stop().
   using Done = std::function<void(const scheduling::ExtenderAnswer&)>;
   HttpExtenders(ExtenderClients clients, k8sclient::ApiClient& api, Done done)
       : api_(api), done_(std::move(done)), clients_(std::move(clients)) {}

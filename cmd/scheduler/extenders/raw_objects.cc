@@ -14,7 +14,7 @@ namespace {
 
 constexpr base::Duration kReadTimeout = std::chrono::seconds(15);
 
-// The member of `object` under that name; empty when there is none.
+// Returns the named member of a JSON object, or "" if there is none.
 std::string_view member(std::string_view object, std::string_view name) {
   kubeapi::JsonScan scan(object);
   while (scan.next()) {
@@ -23,7 +23,7 @@ std::string_view member(std::string_view object, std::string_view name) {
   return {};
 }
 
-// A text of the object's metadata.
+// Returns a string field of the object's metadata.
 std::string metaText(std::string_view object, std::string_view name) {
   const std::string_view meta = member(object, "metadata");
   return meta.empty() ? std::string() : kubeapi::decodeJsonString(member(meta, name)).value_or("");

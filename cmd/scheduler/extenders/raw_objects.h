@@ -1,5 +1,5 @@
-// Complete pods and nodes as JSON, read from the API server for extenders: what we keep of them in
-// memory is only what decisions need. Blocks; any thread.
+// Reads complete pods and nodes as JSON from the API server. Extenders need those, but the
+// scheduler caches only the fields that it uses. The functions block, and are thread safe.
 #pragma once
 
 #include <span>
@@ -15,14 +15,14 @@
 
 namespace stowage::scheduler_cmd {
 
-// kNotFound also when another pod has the name by now.
+// Also fails with kNotFound if the pod was replaced by another with the same name.
 base::Result<std::string> rawPod(k8sclient::ApiClient& api, const scheduling::PodRef& pod,
                                  const std::stop_token& stop);
-// The pods on a node, by uid.
+// Returns the pods on a node, keyed by UID.
 base::Result<std::unordered_map<std::string, std::string>> rawPodsOn(k8sclient::ApiClient& api,
                                                                      const base::Symbol& node,
                                                                      const std::stop_token& stop);
-// The named nodes in the given order. Deleted ones are left out, also in `names`.
+// Returns the named nodes in the given order. Deleted nodes are omitted, and removed from `names`.
 base::Result<std::vector<std::string>> rawNodes(k8sclient::ApiClient& api,
                                                 std::vector<base::Symbol>& names,
                                                 const std::stop_token& stop);

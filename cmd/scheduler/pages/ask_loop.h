@@ -17,8 +17,8 @@
 
 namespace stowage::scheduler_cmd {
 
-// nullopt: the thread did not come round within `patience`, or has ended. `ask` may run after this
-// call has returned, so it must own what it uses.
+// Returns nullopt if the thread has ended or does not respond within `patience`. `ask` may run
+// after this call has returned, so it must own everything that it uses.
 template <typename Ask, typename Result = std::invoke_result_t<Ask, scheduling::Scheduler&>>
 std::optional<Result> askLoop(scheduling::SchedulingLoop& loop, base::Duration patience, Ask ask) {
   auto answer = std::make_shared<std::promise<Result>>();

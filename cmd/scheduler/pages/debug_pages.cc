@@ -18,7 +18,7 @@ using scheduling::StateDump;
 constexpr std::size_t kMaxEntries = 10'000;
 
 std::string text(const Json& json) {
-  // Names are the API server's, but an object that is not UTF-8 must not end the answer.
+  // Replace invalid UTF-8, so that one malformed object cannot make the whole page fail.
   return json.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 

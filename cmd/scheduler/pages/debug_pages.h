@@ -3,8 +3,8 @@
 //   /debug/queue?namespace=NS&pod=NAME&limit=N      waiting pods, and what they wait for
 //   /debug/cache?node=NAME&limit=N&verify=true      nodes, allocatable and requested resources
 //
-// Thread safety: handlers are called on serving threads; the state is read on the scheduling thread
-// between two decisions, within a time. Ownership: the loop outlives the handlers' server.
+// The handlers run on serving threads. They read the state on the scheduling thread, between two
+// decisions. The loop must outlive the server.
 #pragma once
 
 #include "base/clock.h"
@@ -19,10 +19,10 @@ namespace stowage::scheduler_cmd {
 serving::HttpHandler queuePage(scheduling::SchedulingLoop& loop, base::Duration patience);
 serving::HttpHandler cachePage(scheduling::SchedulingLoop& loop, base::Duration patience);
 
-// What a query asks for; an error names the parameter.
+// Parses the query parameters. An error names the invalid one.
 base::Result<scheduling::DumpRequest> dumpRequest(scheduling::DumpRequest::What what,
                                                   const serving::HttpCall& call);
-// As JSON.
+// These format the state as JSON.
 std::string queueJson(const scheduling::StateDump& dump);
 std::string cacheJson(const scheduling::StateDump& dump);
 

@@ -3,10 +3,10 @@
 //   /debug/snapshot                       the copy, for `kubectl stowage simulate --from`
 //   /explain?namespace=NS&pod=NAME        why the pod is pending or on its node, as JSON
 //
-// /explain is for tenants. Beside the path they need the permission to get the pod, and the answer
-// names no node and no other pod that they may not list. It is computed on the copy, on the thread
-// of the request. So that tenants cannot take the scheduler's cores or memory, only one copy exists
-// at a time, and /explain rests three times as long as it has worked. Meanwhile the answer is 429.
+// /explain is meant for tenants. They need permission for the path and for getting the pod, and the
+// answer names only nodes and pods that they may list. It is computed from the copy, on the
+// request's thread. To protect the scheduler's CPU and memory, only one copy exists at a time, and
+// after each answer /explain returns 429 for three times as long as that answer took.
 //
 // Thread safety: handlers are called on serving threads. Ownership: loop, reviewer and clock
 // outlive the pages, and the pages outlive their server.
@@ -31,11 +31,11 @@ namespace stowage::scheduler_cmd {
 class SnapshotPages {
  public:
   struct Sources {
-    // What the informers hold now. From any thread.
+    // Returns the current contents of the informers. It may be called from any thread.
     std::function<snapshot::ClusterObjects()> objects;
     config::FeatureGates gates;
     base::Duration patience;  // How long to wait for the scheduling thread.
-    std::stop_token stop;     // ends reviews
+    std::stop_token stop;     // Cancels running access reviews.
   };
   SnapshotPages(Sources sources, scheduling::SchedulingLoop& loop,
                 serving::ApiAccessReviewer& reviewer, base::Clock& clock)
@@ -51,11 +51,12 @@ class SnapshotPages {
     bool as_kube = false;
   };
   static base::Result<Question> questionOf(const serving::HttpCall& call);
-  // kForbidden: the user may not get the pod.
+  // Fails with kForbidden if the user may not get the pod.
   base::Result<explain::Viewer> viewerOf(const serving::HttpCall& call, const Question& question);
   serving::HttpReply answer(const Question& question, const explain::Viewer& viewer)
       REQUIRES(copying_);
-  // `replay`: see Scheduler::replayArrivals(). nullopt: the scheduling thread does not answer.
+  // Returns nullopt if the scheduling thread does not respond. For `replay`, see
+  // Scheduler::replayArrivals().
   std::optional<snapshot::Snapshot> takeSnapshot(bool replay) REQUIRES(copying_);
 
   const Sources sources_;

@@ -61,7 +61,7 @@ void ControllerWatches::want(Wanted wanted) {
     visit(policies_);
     visit(autoscalers_);
   };
-  // First all are asked to stop, so that they end together.
+  // Ask all informers to stop before waiting for any, so that they stop in parallel.
   each_unwanted([](auto& watch) {
     if (watch != nullptr) watch->informer->requestStop();
   });
@@ -80,7 +80,8 @@ bool ControllerWatches::read(WatchPtr<T>& watch, const k8sclient::ResourceType& 
       refused = !why.empty();
     };
     options.on_change = [](const auto& /*change*/, bool /*initial*/) {};
-    // The metrics of some of these resources are those of the scheduling thread's informers.
+    // These informers report no metrics, because the scheduler's main informers already report them
+    // for some of the same resources.
     watch->informer = std::make_unique<k8sclient::Informer<T>>(
         std::move(options), api_, clock_, next_seed_++, base::nullMetricSink());
     watch->informer->start();
@@ -119,7 +120,7 @@ base::Status ControllerWatches::addTo(snapshot::Snapshot& snapshot) {
   for (const snapshot::ControllerResource& resource : snapshot::kControllerResources) {
     auto& watch = controllers_[static_cast<std::size_t>(resource.id)];
     if (!wanted_.all_controllers && !isForReleases(resource.id)) continue;
-    // A cluster without members may lack the CustomResourceDefinition.
+    // Skip StatefulGroups if no pod belongs to one, because their CRD may not be installed.
     if (watch == nullptr && resource.id == ControllerKind::kStatefulGroup &&
         std::ranges::none_of(snapshot.objects.all<kubeapi::Pod>(), is_member))
       continue;

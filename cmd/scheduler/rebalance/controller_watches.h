@@ -16,7 +16,7 @@ namespace stowage::scheduler_cmd {
 
 class ControllerWatches {
  public:
-  // The chart grants the permissions by the configuration, too.
+  // The chart derives the scheduler's permissions from the same settings as these flags.
   struct Wanted {
     bool all_controllers = false;
     bool for_releases = false;  // The resources that startFirst reads.
@@ -30,7 +30,8 @@ class ControllerWatches {
   // Stops the informers that are not wanted. The controllers that startFirst needs are read for
   // every snapshot.
   void want(Wanted wanted);
-  // Adds what the informers hold now. An error until each has its first list, or is refused.
+  // Adds the informers' current objects. Fails until each informer has its first list or was
+  // refused.
   base::Status addTo(snapshot::Snapshot& snapshot);
 
   struct SharedCaches {
@@ -54,7 +55,7 @@ class ControllerWatches {
   template <typename T>
   using WatchPtr = std::unique_ptr<Watch<T>>;
 
-  // Calls `take` with each object. False: the API server refuses the resource.
+  // Calls `take` with each object. Returns false if the API server refuses to list the resource.
   template <typename T, typename Take>
   bool read(WatchPtr<T>& watch, const k8sclient::ResourceType& type, const Take& take);
   void addSelectors(snapshot::Snapshot& snapshot);
@@ -67,7 +68,8 @@ class ControllerWatches {
   base::Status waiting_;  // What the current addTo() call is waiting for.
   std::array<WatchPtr<kubeapi::WorkloadController>, snapshot::kControllerResources.size()>
       controllers_;
-  // The scheduling thread watches these two only for some profiles, and goes on without them.
+  // The scheduler's main informers for Services and budgets cannot be reused, because they are
+  // optional and depend on the profiles.
   WatchPtr<kubeapi::Service> services_;
   WatchPtr<kubeapi::PodDisruptionBudget> budgets_;
   WatchPtr<kubeapi::NetworkPolicy> policies_;

@@ -22,7 +22,7 @@ using rebalancing::EvictionResult;
 constexpr base::Duration kLoopTimeout = std::chrono::seconds(5);
 constexpr const char* kLoopIsBusy = "the scheduling thread is busy";
 
-// Webhooks look for the dry run in either place, so the query has it, too.
+// A dry run is set both in this body and in the query, because webhooks may check either.
 std::string evictionBody(const kubeapi::Pod& pod, bool dry_run) {
   std::string body;
   kubeapi::JsonOut out(body);
@@ -57,7 +57,8 @@ EvictionResult evictionResult(const k8sclient::ApiResult<std::string>& answer, b
   // other nodes.
   if (dry_run && error.http_status == 504)
     return {kTryLater, "it timed out, perhaps in an admission webhook"};
-  // The dry run gets 500 for a pod with two budgets. Proxies answer 502 or 503 during an outage.
+  // In a dry run, a 500 is a refusal, which a pod with two budgets gets. A 502 or 503 comes from a
+  // proxy during an outage.
   if (error.http_status == 0 || error.http_status == 401 ||
       error.http_status >= (dry_run ? 502 : 500))
     return {kUnknown, error.message};
@@ -75,7 +76,8 @@ k8sclient::CallOptions onlyOnce(base::Duration timeout) {
   return options;
 }
 
-// The API server gives up by itself, even if it does not notice that the connection has ended.
+// The timeout parameter makes the API server abandon the eviction, even if it does not notice that
+// the client has disconnected.
 k8sclient::CallOptions evictionOptions() {
   k8sclient::CallOptions options = onlyOnce(rebalancing::kEvictionLifetime);
   options.query = {{"timeout", config::formatGoDuration(rebalancing::kEvictionLifetime * 2 / 3)}};
@@ -218,7 +220,7 @@ base::Result<rebalancing::StoredHistory> LiveCluster::patchHistory(k8sclient::Pa
         resourceVersionIn(*answer)};
   }
   const k8sclient::ApiError& error = answer.error();
-  // 404 for an apply: the namespace is missing. 400 and 422: an admission policy refuses.
+  // An apply gets a 404 if the namespace is missing. A 400 or 422 comes from an admission policy.
   const bool is_gone = error.http_status == 404 && type != k8sclient::PatchType::kApply;
   const bool refused = !is_gone && (error.http_status == 400 || error.http_status == 403 ||
                                     error.http_status == 404 || error.http_status == 422);
@@ -229,8 +231,8 @@ base::Result<rebalancing::StoredHistory> LiveCluster::patchHistory(k8sclient::Pa
       "ConfigMap " + access_.history_namespace + "/" + access_.history_name + ": " + error.message);
 }
 
-// An apply without data changes nothing but creates the object. Unlike a POST, RBAC can limit it to
-// one name.
+// An apply without data creates the ConfigMap if it is missing, and otherwise changes nothing. RBAC
+// can limit an apply to one name, but not a POST.
 base::Result<rebalancing::StoredHistory> LiveCluster::loadHistory() {
   std::string body;
   kubeapi::JsonOut out(body);

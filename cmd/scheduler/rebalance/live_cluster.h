@@ -1,5 +1,5 @@
-// LiveCluster: the rebalancer's port, over the informers, the scheduling thread and the API server.
-// Belongs to the rebalancer's thread. Ownership: all that it refers to outlives it.
+// LiveCluster implements rebalancing::Cluster with the informers, the scheduling thread and the API
+// server. Use it only from the rebalancer's thread. Everything that it refers to must outlive it.
 #pragma once
 
 #include <functional>
@@ -20,7 +20,8 @@ struct ClusterAccess {
   scheduling::SchedulingLoop& loop;
   base::Clock& clock;
   scheduling::EventSink& events;
-  std::function<snapshot::ClusterObjects()> objects;  // what the informers hold now
+  // Returns the current contents of the informers.
+  std::function<snapshot::ClusterObjects()> objects;
   std::function<drains::DrainSummary()> summary;
   std::string history_namespace;
   std::string history_name;

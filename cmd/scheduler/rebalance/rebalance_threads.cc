@@ -78,7 +78,7 @@ base::Duration RebalanceThreads::rebalance(const ConfigPtr& config) {
   const base::MutexLock lock(mutex_);
   shown_ = std::move(plan);
   if (rebalancer_.isUrgent()) return {};
-  // Each step looks at the whole cluster. In a large one, that must not take a whole core.
+  // Each step examines the whole cluster, so pause longer after a slow step to limit the CPU usage.
   return std::max(
       rest, std::min<base::Duration>(3 * (access_.clock.now() - began), std::chrono::seconds(3)));
 }

@@ -1,6 +1,6 @@
-// RebalanceThreads: the leader's two threads beside the scheduling thread. One runs the Rebalancer.
-// The other lists the nodes' metrics, also while a long plan is made. Thread safe. Ownership: all
-// that it refers to outlives it.
+// RebalanceThreads runs two threads on the leader. One runs the Rebalancer. The other lists the
+// nodes' metrics, so that they stay current during a long planning run. Thread safe. Everything
+// that it refers to must outlive it.
 #pragma once
 
 #include <memory>
@@ -36,7 +36,7 @@ class RebalanceThreads {
   // No eviction is sent afterwards. The destructor waits for the threads.
   void requestStop() { stop_.request_stop(); }
 
-  // /debug/rebalance
+  // Serves /debug/rebalance.
   [[nodiscard]] serving::HttpReply page() const;
 
  private:
@@ -58,7 +58,8 @@ class RebalanceThreads {
 
   mutable base::Mutex mutex_;
   ConfigPtr config_ GUARDED_BY(mutex_);
-  std::shared_ptr<const rebalancing::Plan> shown_ GUARDED_BY(mutex_);  // null: not started
+  // Null until the rebalancer has started.
+  std::shared_ptr<const rebalancing::Plan> shown_ GUARDED_BY(mutex_);
   std::jthread rebalancing_;
   std::jthread measuring_;
 };

@@ -1,8 +1,8 @@
-// DegradedFeatures: what the scheduler cannot do because the API server refuses to list a resource
-// (no permission, or not served). Reported by a line of /readyz?verbose, a metric, and an event
-// each time. All other features keep working. A scheduler that loses the permission for pods, nodes
-// or namespaces continues with its cache and stays ready: another replica could do no better.
-// Thread safe. Ownership: health and events outlive it.
+// DegradedFeatures tracks the features that are unavailable because the API server forbids or does
+// not serve a resource. It reports each in /readyz?verbose, in a metric and in an event. All other
+// features keep working. If the scheduler loses access to pods, nodes or namespaces, it continues
+// with its cache and stays ready, because another replica would have the same problem.
+// Thread safe. The health registry and the events must outlive it.
 #pragma once
 
 #include <map>
@@ -15,13 +15,13 @@
 
 namespace stowage::scheduler_cmd {
 
-// The one resource that is listed now and then instead of watched.
+// This is the only resource that is polled instead of watched.
 inline constexpr const char* kNodeMetrics = "nodes.metrics.k8s.io";
-// What only the rebalancer needs.
+// Only the rebalancer needs these.
 inline constexpr const char* kControllers = "the controllers of pods";
 inline constexpr const char* kRebalancerHistory = "the rebalancer's history";
 inline constexpr const char* kPodSelectors = "the selectors of pods";
-// What only the eviction webhook needs.
+// Only the eviction webhook needs these.
 inline constexpr const char* kWebhookSelfTest = "the eviction webhook";
 inline constexpr const char* kWebhookServer = "the port of the eviction webhook";
 inline constexpr const char* kNodeClaims = "nodeclaims.karpenter.sh";
@@ -39,7 +39,7 @@ class DegradedFeatures {
  private:
   struct Feature {
     std::string name;
-    std::string lost;  // what does not work
+    std::string lost;  // Describes what does not work without the resource.
     // What the scheduler does with the resource, in the two forms that messages need.
     const char* verb = "read";
     const char* participle = "read";

@@ -1,7 +1,7 @@
-// FailedPods: reports a failed pod as deleted, with its last state. The pod holds nothing any more,
-// but how it ended says something about its node. (A field selector would leave failed pods out,
-// but then the API server sends their deletion with the state before the failure.) Thread safety:
-// as ReflectorSink. The sink behind it outlives it.
+// FailedPods reports a failed pod as deleted, with its final state. The pod no longer uses
+// resources, but its failure may reveal a faulty node. A field selector would not do, because the
+// API server would then send the deletion with the state from before the failure. It is as thread
+// safe as any ReflectorSink, and `next` must outlive it.
 #pragma once
 
 #include <algorithm>

@@ -1,6 +1,6 @@
-// GangWatches: informers of what only gangs need. Each starts when the first object needs it, since
-// finished pods and Jobs can outnumber all else. Without the permission, the scheduler does without
-// Jobs and ResourceQuotas. Thread safe; all that it is given outlives it.
+// GangWatches runs the informers that only gangs need. Each starts on demand, because finished pods
+// and Jobs can outnumber all other objects. If the scheduler may not list Jobs or ResourceQuotas,
+// it works without them. Thread safe. The constructor's arguments must outlive it.
 #pragma once
 
 #include <functional>

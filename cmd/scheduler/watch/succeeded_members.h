@@ -1,5 +1,5 @@
-// SucceededMembers: of the pods that have succeeded, passes on those that count for a gang. Thread
-// safety: as ReflectorSink. The sink behind it outlives it.
+// SucceededMembers passes on only those succeeded pods that count toward a gang. It is as thread
+// safe as any ReflectorSink, and `next` must outlive it.
 #pragma once
 
 #include <string>

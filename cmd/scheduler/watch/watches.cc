@@ -33,7 +33,8 @@ k8sclient::ReflectorOptions reflectorOptions(const WatchedResource<T>& watched) 
   options.type = {watched.group, watched.version, watched.plural};
   options.salvages = true;
   if constexpr (kIsPod<T>) {
-    // Every pod causes at least two events: its creation and its binding.
+    // Pods use the cheaper transport, because each causes at least two events: its creation and its
+    // binding.
     options.lane = k8sclient::CallOptions::Lane::kFast;
     // Succeeded pods hold no resources. Failed pods can reveal a faulty node (failed_pods.h).
     options.field_selector = "status.phase!=Succeeded";
@@ -63,8 +64,8 @@ auto listerOf(const k8sclient::ObjectCache<T>& cache) {
 }
 
 constexpr base::Duration kDiscoveryPeriod = std::chrono::seconds(10);
-// If only scores need the devices, access is retried once in this many periods, because each
-// refusal is audited.
+// If devices are needed only for scoring, retry a refused access only once in this many periods,
+// because each refusal appears in the audit log.
 constexpr int kPeriodsForScores = 30;
 constexpr const char* kAllocationOff = "the scheduler runs with --resource-claims=false";
 
@@ -89,10 +90,11 @@ std::string whyNotListable(k8sclient::ApiClient& api, const k8sclient::ResourceT
 
 struct Watches::Resource {
   NeededFor needed_for = NeededFor::kScheduling;
-  std::atomic<bool> settled{false};  // the first decision does not wait for it any longer
+  // True once the start of scheduling no longer waits for this resource.
+  std::atomic<bool> settled{false};
   std::unique_ptr<k8sclient::AnyInformer> informer;
   k8sclient::ResourceType type;
-  bool served = true;  // by the last discovery, which ends before the informer starts
+  bool served = true;  // The result of the last discovery, which ends before the informer starts.
   std::function<void(const std::string& why)> refuse;
 };
 
@@ -233,7 +235,7 @@ void Watches::stop() {
   for (const Resources* each : all) {
     for (const auto& resource : *each) resource->informer->stop();
   }
-  gangs_->stop();  // after the threads that may start its informers
+  gangs_->stop();  // Stop this last, because the threads above may start its informers.
 }
 
 // Each informer pushes its whole first list before it settles. So when the last one settles, all
@@ -243,7 +245,7 @@ void Watches::settle(Resource& resource) {
   if (waiting_for_.fetch_sub(1) == 1) push(scheduling::CachesSynced{});
 }
 
-// Blocks while the inbox is full, and the watch with it: that is the back-pressure.
+// Blocks while the inbox is full, which applies back-pressure to the watch.
 void Watches::push(scheduling::SchedulerInput input) { loop_.push(std::move(input), stopping_); }
 
 std::vector<std::string> Watches::resources() const {

@@ -45,7 +45,8 @@ class Watches {
   // it can be read again.
   using Refused = std::function<void(const std::string& resource, const std::string& why)>;
 
-  // `workloads`: also watch Services and controllers, for Packing and default spreading.
+  // If `workloads` is true, Services and controllers are watched too, for the Packing plugin and
+  // for default spreading.
   Watches(k8sclient::ApiClient& api, scheduling::SchedulingLoop& loop, base::Clock& clock,
           std::uint64_t seed, base::MetricSink& metrics, bool workloads, Refused refused = {});
   ~Watches();
@@ -55,15 +56,17 @@ class Watches {
   // Without `allocates`, the scheduler reads devices only for scores, and refuses pods with claims.
   void start(bool allocates);
   void stop();
-  // Watches Services and controllers from now on, if they are not watched yet. After start().
+  // Starts watching Services and controllers, unless they are watched already. Call it after
+  // start().
   void watchWorkloads();
 
-  // Resources by name, for health checks. Ok once the first list has arrived, or once it has been
-  // refused and scheduling goes on without it; else what it waits for.
+  // These serve the health checks. synced() succeeds once the resource's first list has arrived, or
+  // once it was refused and scheduling continues without it. An error says what it is waiting for.
   [[nodiscard]] std::vector<std::string> resources() const;
   [[nodiscard]] base::Status synced(const std::string& resource) const;
 
-  // What the informers hold now, by namespace and name. The scheduling thread may be behind it.
+  // Returns the informers' current objects, sorted by namespace and name. The scheduling thread may
+  // not have seen all of them yet.
   [[nodiscard]] snapshot::ClusterObjects objects() const;
   [[nodiscard]] drains::DrainSummary drainSummary() const;
   // The resource must be one of resources().
@@ -94,10 +97,11 @@ class Watches {
   const std::stop_token stopping_ = stop_.token();
   std::atomic<std::size_t> waiting_for_{0};  // The number of first lists still to arrive.
   Resources resources_;
-  Resources late_workloads_;  // watched since a later configuration; readiness ignores them
+  // Resources that were added by a configuration reload. Readiness does not wait for them.
+  Resources late_workloads_;
   bool watches_workloads_;
-  bool allocates_ = true;  // set before any thread starts
-  // One for each informer: adds its objects.
+  bool allocates_ = true;  // Set before any thread starts.
+  // A Lister adds the objects of one informer to a snapshot.
   using Lister = std::function<void(snapshot::ClusterObjects&)>;
   mutable base::Mutex mutex_;
   std::vector<Lister> listers_ GUARDED_BY(mutex_);
