@@ -33,7 +33,7 @@ class ClusterInput {
   // Adds the usage of a live cluster's pods. Returns why the snapshot has none, or an empty string.
   std::string loadUsage(Session& session, snapshot::Snapshot& snapshot) const;
 
-  // `session` is used only without files. An error says what is missing or wrong.
+  // `session` is used only if no files were given. An error says what is missing or wrong.
   base::Result<snapshot::Snapshot> load(Session& session);
 
  private:

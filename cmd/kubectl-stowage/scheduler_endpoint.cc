@@ -44,7 +44,7 @@ std::string adviceAboutScheduler(const k8sclient::ApiError& error, const std::st
   if (error.http_status == 403)
     return fmt::format("; you need the permission to get {}the non-resource URL {}",
                        path == kExplainPath ? "both the pod and " : "", path);
-  // These are the words of OpenSSL. The HTTP library gives no code for this failure.
+  // Match OpenSSL's message, because the HTTP library has no error code for this failure.
   if (error.http_status == 0 &&
       error.message.find("certificate verify failed") != std::string::npos)
     return "; specify its CA certificate with --scheduler-ca";

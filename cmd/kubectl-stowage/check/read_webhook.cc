@@ -16,7 +16,7 @@
 namespace stowage::kubectl {
 namespace {
 
-// During a rotation the bundle has the former certificate too, so the last expiry counts.
+// Returns the latest expiry in the CA bundle, which also has the old certificate during a rotation.
 std::optional<base::WallTime> expiryOfBundle(const std::string& base64) {
   // Certificates that never expire name the year 9999, which WallTime cannot hold.
   constexpr int kLastYear = 2200 - 1900;

@@ -26,7 +26,7 @@ struct Options {
   bool colours = false;  // It is not a flag, but says whether standard output shows colours.
   std::optional<std::int64_t> to_revision;
   std::optional<int> shard;
-  std::string successor;  // The pod that should lead. If it is empty, any member may.
+  std::string successor;  // The pod that should become the leader. If it is empty, any member may.
 };
 
 }  // namespace stowage::kubectl

@@ -90,7 +90,8 @@ class GiveBackCommand final : public Command {
         k8sclient::PatchType::kStrategicMerge, body, options, {});
   }
 
-  // Makes the ReplicaSet delete the new pod, and fails if it would delete a protected one instead.
+  // Prepares the ReplicaSet to delete the surge pod once it gets the released pod back. Fails if
+  // the ReplicaSet would delete a protected pod instead.
   base::Status prepareUndo(k8sclient::ApiClient& api, const kubeapi::PodPtr& released,
                            const snapshot::Release& release,
                            std::vector<kubeapi::PodPtr> siblings) const {

@@ -21,7 +21,7 @@
 namespace stowage::kubectl {
 namespace {
 
-// What a scheduler with these settings would do with the plan, as far as the objects show it.
+// Describes what a scheduler with these settings would do with the plan, judging by the objects.
 std::string stateOfOwnPlan(const rebalancing::Plan& plan, const rebalancing::MoveRules& rules,
                            const rebalancing::History& history) {
   const config::RebalancingConfig& settings = rules.config().rebalancing;

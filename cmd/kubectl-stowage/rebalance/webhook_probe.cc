@@ -45,7 +45,7 @@ std::string reportedWebhookFailure(k8sclient::ApiClient& api, const std::string&
       k8sclient::resourcePath({"", "v1", "events"}, ns),
       {.query = {{"fieldSelector", "involvedObject.kind=Lease,involvedObject.name=" + lease_name}}},
       {});
-  // A new leader does not withdraw the report of the former one.
+  // Ignore events from before the current leader, which does not withdraw its predecessor's report.
   auto latest = base::parseTime(textAt(parsedJson(lease.value_or("")), "/spec/acquireTime"));
   std::string failure;
   for (const nlohmann::json& event : listAt(parsedJson(events.value_or("")), "/items")) {

@@ -12,8 +12,8 @@ namespace stowage::kubectl {
 
 using check::WebhookProbe;
 
-// Runs the test of drains/webhook_self_test.h. If the user may not, it reads the events of the
-// scheduler's Lease instead, unless `lease_namespace` is empty.
+// Runs the self-test of drains/webhook_self_test.h. If the user lacks the permission for that, it
+// reads the events of the scheduler's Lease instead, unless `lease_namespace` is empty.
 WebhookProbe probeEvictionWebhook(k8sclient::ApiClient& api,
                                   const snapshot::ClusterObjects& objects, bool all_namespaces,
                                   const std::string& lease_namespace,

@@ -195,7 +195,7 @@ void showSection(HtmlPage& page, const Section& section, const Answer& answer) {
     drawPolicies(page, std::get<planning::Comparison>(answer.found));
 }
 
-// Draws what the headline says.
+// Draws the chart that illustrates the headline.
 void drawAnswer(HtmlPage& page, const Answer& answer, const snapshot::Snapshot& snapshot) {
   const std::vector<planning::Action>& actions = answer.advice.actions;
   const auto* plan = std::get_if<planning::RemovalPlan>(&answer.found);

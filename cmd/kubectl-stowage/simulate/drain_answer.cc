@@ -230,7 +230,7 @@ Outline shortDrainOutlineOf(const Answer& answer, const snapshot::Snapshot& snap
                                inputSentence(snapshot, true), outline.basis.back())};
   std::vector<Section> next = outline.sections;
   std::erase_if(next, [](const Section& each) { return each.commands.empty(); });
-  // Long notes about the input must not push the names out.
+  // Leave the notes out while measuring, so that long notes do not shorten the lists of workloads.
   std::vector<std::string> notes = std::exchange(outline.notes, {});
   for (std::size_t names = kMaxNamesOfCause; names > 0; --names) {
     outline.sections = causeSections(answer.forecast, names);

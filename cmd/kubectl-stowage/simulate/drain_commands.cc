@@ -20,7 +20,8 @@ bool hasEmptyDir(const planning::Move& move) {
 
 std::vector<std::string> drainCommandsOf(const planning::RemovalPlan& plan) {
   std::vector<base::Symbol> removed;
-  // Pods keep their kind of node, so the order matters only within a kind.
+  // Pods move only between nodes of the same kind, so the order of drains matters only within a
+  // kind.
   std::map<base::Symbol, std::vector<const PlanStep*>> by_kind;
   for (const PlanStep& step : plan.steps) {
     removed.push_back(step.node);

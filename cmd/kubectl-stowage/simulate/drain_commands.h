@@ -1,4 +1,4 @@
-// The kubectl commands that carry out a plan by hand. A pure function.
+// Builds the kubectl commands with which a user can carry out a plan. A pure function.
 #pragma once
 
 #include <string>
@@ -8,7 +8,8 @@
 
 namespace stowage::kubectl {
 
-// Nodes whose pods have to start first are not drained, because a drain would not wait for that.
+// A node is not drained if its pods need their replacements to start first, because a drain would
+// not wait for those.
 std::vector<std::string> drainCommandsOf(const planning::RemovalPlan& plan);
 
 }  // namespace stowage::kubectl

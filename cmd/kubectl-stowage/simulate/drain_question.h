@@ -18,7 +18,7 @@ struct DrainQuestion {
 
 // The workloads themselves are in Answer::forecast.
 struct DrainReport {
-  std::string installation = {};  // This says how the installed settings differ, if they do.
+  std::string installation = {};  // Describes how the installed settings differ, if they do.
   bool protects_less = false;     // The webhook for all namespaces would protect more workloads.
   bool blocks_today = false;
 };

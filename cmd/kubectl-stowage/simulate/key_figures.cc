@@ -10,7 +10,7 @@
 namespace stowage::kubectl {
 namespace {
 
-// The words around an amount go into the small print.
+// Reduces `money` to the bare amount, by dropping "about" and moving "a month" into the title.
 KeyFigure moneyFigure(std::string title, std::string money, const std::string& remark) {
   constexpr std::string_view kAbout = "about ";
   constexpr std::string_view kPeriod = " a month";

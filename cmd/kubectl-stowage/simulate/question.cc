@@ -53,7 +53,8 @@ std::optional<MissingInput> missingOn(const std::vector<base::Symbol>& nodes,
   return std::nullopt;
 }
 
-// kube-scheduler may be able to place a pod that Stowage refuses, so "does not fit" could be wrong.
+// Reports a workload that uses a feature which Stowage does not support. kube-scheduler might still
+// place it, so the answer "does not fit" could be wrong.
 std::optional<MissingInput> whyNotSimulated(const FitQuestion& question,
                                             const snapshot::Snapshot& snapshot) {
   for (const input::Workload& workload : question.workloads) {

@@ -20,7 +20,7 @@ struct RebalancerSettings {
 
 struct RebalancerEstimate {
   planning::NextStep plan = {};
-  // A rule that keeps the rebalancer from a node of the manual plan.
+  // A rule that stops the rebalancer from emptying a node that the manual plan removes.
   std::optional<planning::Blocker> obstacle = {};
 };
 

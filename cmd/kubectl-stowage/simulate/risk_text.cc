@@ -17,7 +17,7 @@ using planning::Risk;
 
 struct HazardWords {
   const char* name;
-  const char* effect;  // It completes "if you", and {} stands for the affected workloads.
+  const char* effect;  // Completes a sentence after "if you". {} stands for the affected workloads.
 };
 // The rows are in the order of planning::Hazard.
 constexpr auto kHazardWords = std::to_array<HazardWords>({
@@ -39,7 +39,7 @@ constexpr auto kHazardWords = std::to_array<HazardWords>({
 });
 static_assert(kHazardWords.size() == static_cast<std::size_t>(Hazard::kHostPathData) + 1);
 
-// Users must see whose data or database is at stake. Other workloads are only counted.
+// Names an example if data or a database is at risk. Other workloads are only counted.
 std::string effectOn(const std::set<std::string>& workloads, Hazard hazard) {
   const char* noun = hazard == Hazard::kProgress       ? "Job"
                      : hazard == Hazard::kNoController ? "pod"

@@ -1,4 +1,4 @@
-// Says what an action gives up. Pure functions.
+// Describes the risks that a user accepts with a cost-saving action. Pure functions.
 #pragma once
 
 #include <string>
@@ -9,10 +9,11 @@
 namespace stowage::kubectl {
 
 struct Concession {
-  std::string text;  // It completes "if you".
+  std::string text;  // Completes a sentence after "if you".
   bool is_harmless = false;
 };
-// The most harmful comes last. Those that a flag, a label or an annotation accepts are included.
+// Returns the action's drawbacks, with the most harmful last. This includes those that the user has
+// already accepted with a flag, a label or an annotation.
 std::vector<Concession> concessionsOf(const planning::Action& action);
 
 // Completes a headline, for example with ", if 5 workloads are down while they restart".

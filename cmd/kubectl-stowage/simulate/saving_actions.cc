@@ -146,7 +146,8 @@ std::string actionSentences(const planning::Action& action, const Answer& answer
   const auto is_long = [&] {
     return std::cmp_greater_equal(std::ranges::count(text(), ' '), kMaxActionWords);
   };
-  // The preview and JSON have everything, so the least important words give way.
+  // If the text is too long, drop its least important parts. The preview and the JSON output have
+  // them all.
   if (is_long()) std::erase_if(concessions, [](const auto& each) { return each.is_harmless; });
   is_brief = is_long();
   if (is_long()) hint.clear();
@@ -154,7 +155,7 @@ std::string actionSentences(const planning::Action& action, const Answer& answer
     concessions.erase(concessions.begin());
     more = ", with further risks";
   }
-  // Only the first sentence is essential.
+  // As a last resort, drop the final sentence.
   return is_long() ? text().substr(0, text().rfind(" This ")) : text();
 }
 
@@ -178,7 +179,7 @@ std::string previewCommand(const planning::Action& action, const Answer& answer)
   command.flag(resizes ? "--right-size" : "--consolidate");
   for (const auto& [name, value] : flagsOfStep(action.plan)) command.flag(name, value);
   for (const auto& [name, value] : answer.invocation.flags) {
-    // Each of the two questions refuses one flag of the other.
+    // --right-size refuses --policy, and --consolidate refuses --instance-types.
     if (name != (resizes ? "--policy" : "--instance-types")) command.flag(name, value);
   }
   return command.text();

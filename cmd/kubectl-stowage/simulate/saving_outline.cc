@@ -52,7 +52,7 @@ std::string shareOfWorkers(const planning::Capacity& nodes, const Saving& saving
 
 std::string savingOfPool(const planning::Pool& pool, const Saving& saving, const PriceUnit& unit) {
   if (saving.priced) return costText(pool.freed, saving, unit);
-  // The headline leaves such a pool out, so its share would not add up with the others.
+  // The headline excludes pools without a list price, so a share for one would not add up.
   if (pool.freed.listed_nodes == 0 && saving.freed.listed_nodes > 0) return "no list price";
   return shareText(planning::amountOf(pool.freed).shareOf(saving.workers));
 }
@@ -158,7 +158,7 @@ std::vector<std::string> assumptionsOf(const Saving& saving, const Answer& answe
   return lines;
 }
 
-// A pod that is too large for every node waits with each policy.
+// Groups the policies by pending pod, because a pod that fits no node is pending with all of them.
 std::vector<std::string> whyPodsWait(const planning::Comparison& comparison) {
   std::map<std::string, std::vector<const planning::Occupation*>> by_pod;
   for (const planning::Occupation& each : comparison.occupations) {
@@ -268,7 +268,7 @@ std::string lossText(const planning::PlannedLoss& each) {
   return each.loss == kOutage ? snapshot::workloadNameOf(*each.pod) + " has an outage" : each.why;
 }
 
-// Data comes first, because a long table is cut off.
+// Lists losses of data first, because a long table is cut off.
 Section lossSection(std::vector<planning::PlannedLoss> losses) {
   if (losses.empty()) return {};
   std::ranges::stable_sort(losses, std::greater(), &planning::PlannedLoss::loss);

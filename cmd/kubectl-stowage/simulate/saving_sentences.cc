@@ -26,7 +26,7 @@ struct ObstacleText {
   std::string remedy;  // This says what the user can do, and what that gives up.
 };
 
-// Each remedy lifts one rule alone, or else says what more it gives up.
+// A remedy should remove only this obstacle. If it has further effects, its text must name them.
 ObstacleText obstacleTextOf(const SavingObstacle& obstacle) {
   if (obstacle.yields_to_start_first)
     return {"whose replacement pod must start first", "Use --allow start-first"};
@@ -82,7 +82,8 @@ bool resourcesLimitAllPools(const Saving& saving, const SavingAdvice& advice) {
              [](const auto& pool) { return pool.limiting_resource.empty(); });
 }
 
-// "Well packed" tells users to stop looking, so it needs the usage and a comparison of node types.
+// Users who read "well packed" stop looking for savings, so say it only if the pods' usage is known
+// and other node types were compared.
 const char* whyNodesAreFull(const Answer& answer) {
   const SavingAdvice& advice = answer.advice;
   if (std::ranges::any_of(advice.utilization.pools,

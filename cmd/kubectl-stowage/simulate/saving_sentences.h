@@ -17,7 +17,8 @@ inline constexpr const char* kAutopilotHeadline =
     "GKE Autopilot bills the requests of pods, so only lower requests reduce the bill.";
 // Says what an autoscaler means for the figures, and what the actions do not cover.
 std::vector<std::string> remarksOnActions(const Answer& answer);
-// Says what the rebalancer saves, and why that is less. It is empty if no plan saves anything.
+// Says what the rebalancer would save, and why that is less than the manual plan saves. It is empty
+// if no plan saves anything.
 std::string rebalancerSentence(const Answer& answer);
 // Says what Stowage's placement saves as pods are recreated.
 std::string placementSentence(const planning::Comparison& comparison, const Answer& answer);

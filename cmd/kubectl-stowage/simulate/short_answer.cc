@@ -36,7 +36,8 @@ Section reasonSection(const Answer& answer) {
   return section;
 }
 
-// The first note on the plan, on the node sizes and on the input is shown even on a full screen.
+// Returns the notes that are shown even if the screen is full: the first one each about the plan,
+// the node sizes and the input.
 std::vector<std::string> essentialNotes(const Answer& answer, const snapshot::Snapshot& snapshot) {
   const std::vector<std::string>& of_plan = savingOf(answer)->notes;
   std::vector<std::string> notes;
@@ -93,7 +94,7 @@ Outline shortOutlineOf(const Answer& answer, const snapshot::Snapshot& snapshot)
   };
   write_basis();
   if (!answer.forecast.empty()) outline.lead = {drainSentence(answer.forecast)};
-  // A third action is the least useful part of a full screen.
+  // If the answer does not fit on one screen, drop the third action first.
   for (Section& section : outline.sections) {
     if (section.is_numbered && section.items.size() > 2 && screenLinesOf(outline) > kScreenLines)
       section.items.pop_back();

@@ -50,13 +50,13 @@ class SimulateCommand final : public Command {
   planning::SavingOptions saving_;
   PriceInput price_input_;
   std::vector<std::string> allowed_;
-  planning::NextStep concessions_;  // This is the parsed form of `allowed_`.
+  planning::NextStep concessions_;  // The parsed form of `allowed_`.
   std::vector<std::string> outage_namespaces_;
   std::string spot_nodes_;
   Invocation invocation_;
   std::string policy_;
   bool json_ = false;
-  std::string html_;  // This is the path of the report, if one is wanted.
+  std::string html_;  // The path of the HTML report, if one is wanted.
 };
 
 }  // namespace stowage::kubectl

@@ -8,10 +8,10 @@
 
 namespace stowage::kubectl {
 
-// The list `pools`, without the placement of pods.
+// Returns the JSON list `pools`, without the placement of pods.
 nlohmann::ordered_json sizingPoolsJson(const planning::RightSizing& sizing);
 
-// All fields of --right-size.
+// Returns all JSON fields of --right-size.
 nlohmann::ordered_json sizingJson(const planning::RightSizing& sizing, const PriceUnit& unit);
 
 }  // namespace stowage::kubectl

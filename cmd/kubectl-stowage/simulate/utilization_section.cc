@@ -95,7 +95,7 @@ Section utilizationSection(const Answer& answer, std::size_t max_pools, bool bri
   Section section{"Requests and usage",
                   {usageCaption(answer)},
                   {"Pool", "Nodes", "CPU", "Memory", "Limited by"}};
-  // The line about omitted pools would take the place of a single row.
+  // Never omit just one pool, because the line that says so would take as much space as its row.
   const std::size_t shown = pools.size() - 1 <= max_pools ? pools.size() : max_pools;
   for (const planning::PoolUtilization& row : std::span(pools).first(shown)) {
     const auto shares = [&](double planning::ResourceShares::* resource) {
