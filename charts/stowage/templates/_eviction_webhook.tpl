@@ -1,4 +1,5 @@
-{{/* "yes" if the scheduler serves the eviction webhook. After --reuse-values from an older chart, its values are missing. */}}
+{{/* Returns "yes" if the scheduler serves the eviction webhook. Its values may be missing after --reuse-values from an
+     older chart. */}}
 {{- define "stowage.servesWebhook" -}}
 {{- if and .Values.scheduler.enabled (.Values.scheduler.evictionWebhook).enabled -}}yes{{- end -}}
 {{- end -}}
@@ -7,7 +8,8 @@
 
 {{- define "stowage.webhookPort" -}}{{ default 10250 .Values.scheduler.evictionWebhook.port | int }}{{- end -}}
 
-{{/* The Secret of cert-manager has its own name, because it outlives its Certificate, and Helm would refuse to replace it. */}}
+{{/* With cert-manager the Secret has a different name, because it outlives its Certificate and Helm would refuse to
+     replace it. */}}
 {{- define "stowage.webhookSecret" -}}
 {{- $webhook := .Values.scheduler.evictionWebhook -}}
 {{- if $webhook.tlsSecret -}}{{ $webhook.tlsSecret }}

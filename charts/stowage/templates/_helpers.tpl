@@ -10,7 +10,7 @@
 {{/* The namespace of all namespaced objects. */}}
 {{- define "stowage.namespace" -}}{{ default .Release.Namespace .Values.namespaceOverride }}{{- end -}}
 
-{{/* The three below take {root, program}. */}}
+{{/* The next three templates take a dict with `root` (the chart's context) and `program` ("scheduler" or "operator"). */}}
 {{- define "stowage.name" -}}{{ include "stowage.fullname" .root }}-{{ .program }}{{- end -}}
 {{- define "stowage.clusterName" -}}{{ include "stowage.name" . }}.{{ include "stowage.namespace" .root }}{{- end -}}
 {{- define "stowage.serviceAccount" -}}
@@ -19,8 +19,8 @@
 {{- else -}}{{ fail (printf "%s.serviceAccount.name is needed when create is false" .program) }}{{- end -}}
 {{- end -}}
 
-{{/* `more` has additional labels of one object. They override all others, but in pods (`pods`) not those of the selector.
-     Each key appears once: Flux and kustomize refuse duplicates. */}}
+{{/* Renders an object's labels. `more` has additional labels, which override all others, except that the selector's
+     labels win if `pods` is true. Each key appears once, because Flux and kustomize refuse duplicates. */}}
 {{- define "stowage.labels" -}}
 {{- $labels := dict "helm.sh/chart" (printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace "+" "_")
     "app.kubernetes.io/version" .root.Chart.AppVersion "app.kubernetes.io/managed-by" .root.Release.Service
@@ -45,7 +45,8 @@ app.kubernetes.io/component: {{ .program }}
 {{- end -}}
 {{- end -}}
 
-{{/* "yes" if the tag names another version, or an upgrade to this version keeps the image: Helm reuses image.tag and image.digest. */}}
+{{/* Returns "yes" if the image tag names another version, or if an upgrade to this version would keep the old image.
+     That happens when Helm reuses image.tag or image.digest. */}}
 {{- define "stowage.imageOfAnotherVersion" -}}
 {{- $image := include "stowage.image" . -}}
 {{- $tagged := regexFind `:v?\d+\.\d+\.\d+[^:/]*$` $image | regexFind `\d+\.\d+\.\d+` -}}
@@ -60,7 +61,8 @@ app.kubernetes.io/component: {{ .program }}
 {{- end -}}
 {{- end -}}
 
-{{/* {root, mode, api}: "yes" if an object of another project's CRD is to be rendered. */}}
+{{/* Returns "yes" if an object of the third-party API `api` should be rendered. Takes a dict with `root`, `api` and
+     `mode`, which is the user's renderMode. */}}
 {{- define "stowage.renders" -}}
 {{- if or (eq .mode "alwaysRender") (.root.Capabilities.APIVersions.Has .api) -}}yes
 {{- else if eq .mode "failIfMissing" -}}{{ fail (printf "%s is not installed: install its CustomResourceDefinition, or set renderMode to skipIfMissing" .api) }}
@@ -102,7 +104,8 @@ app.kubernetes.io/component: {{ .program }}
 {{- $lease := dict "leaderElection" (dict "resourceName" (include "stowage.name" (dict "root" . "program" "scheduler"))
     "resourceNamespace" (include "stowage.namespace" .)) -}}
 {{- $merged := mustMergeOverwrite $own $config $lease -}}
-{{/* Helm replaces lists as a whole, so the prices are a value of their own that joins each profile here. */}}
+{{/* Adds scheduler.nodePrices to each profile. The prices are a separate value, because Helm can only replace a list
+     such as `profiles` as a whole. */}}
 {{- if .Values.scheduler.nodePrices -}}
 {{- range $profile := $merged.profiles -}}
 {{- $packing := dict "name" "Packing" -}}

@@ -29,7 +29,8 @@ WARNING: the nodePrices of a profile in scheduler.config are replaced by schedul
 {{- $given := default dict .Values.scheduler.config.leaderElection -}}
 {{- $used := (include "stowage.schedulerConfig" . | fromYaml).leaderElection -}}
 {{- $name := default "kube-scheduler" $given.resourceName | toString -}}
-{{- /* kube-scheduler keeps running, and the chart refuses its schedulerName anyway. */ -}}
+{{- /* A Lease named kube-scheduler is not checked, because that scheduler keeps running and the chart refuses its
+       schedulerName. */ -}}
 {{- if and .Release.IsInstall (ne $name "kube-scheduler") -}}
 {{- range $namespace := compact (list $given.resourceNamespace) | default (list "kube-system" $used.resourceNamespace) -}}
 {{- $lease := default dict (lookup "coordination.k8s.io/v1" "Lease" $namespace $name).spec -}}

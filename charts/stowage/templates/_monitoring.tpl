@@ -1,5 +1,6 @@
-{{/* {me, tls}: with a CA certificate Prometheus verifies that the program's certificate has the name of its Service.
-     Without one it verifies nothing, unless the user sets insecureSkipVerify. */}}
+{{/* Renders the TLS settings for scraping the program `me`, from the user's `tls`. With a CA certificate, Prometheus
+     verifies that the program's certificate names its Service. Without one, it skips verification unless the user sets
+     insecureSkipVerify. */}}
 {{- define "stowage.monitorTls" -}}
 {{- $name := printf "%s.%s.svc" (include "stowage.name" .me) (include "stowage.namespace" .me.root) -}}
 {{- $tls := default dict .tls -}}
@@ -9,7 +10,7 @@
 {{- mustMergeOverwrite $own $tls | toYaml -}}
 {{- end -}}
 
-{{/* A pattern of the features that the user has turned off. They raise no alert. */}}
+{{/* Returns a regular expression for the features that the user has turned off, which must not raise an alert. */}}
 {{- define "stowage.waivedFeatures" -}}
 {{- $rbac := .Values.scheduler.rbac -}}
 {{- $waived := list -}}
@@ -19,8 +20,9 @@
 {{- join "|" $waived -}}
 {{- end -}}
 
-{{/* {file, changes, runbooks, waived}: a file of rules with the user's changes to its alerts, which are removed from
-     `changes`. Without `runbooks` alerts have no link, because a relative link leads nowhere. */}}
+{{/* Renders the Prometheus rules of `file` with the user's `changes`, and removes each applied change from that dict.
+     Alerts ignore the features that match `waived`. They link to a runbook only if the base URL `runbooks` is set,
+     because a relative link would not work. */}}
 {{- define "stowage.rules" -}}
 {{- $groups := list -}}
 {{- range $group := .file.groups -}}

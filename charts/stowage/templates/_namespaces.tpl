@@ -3,7 +3,8 @@
 {{/* Turns a list of files/system.yaml into a regular expression in CEL. */}}
 {{- define "stowage.namePattern" -}}'^({{ join "|" . | replace "*" ".*" }})$'{{- end -}}
 
-{{/* {root, label, excluded}: a namespaceSelector. It cannot match patterns, so it also selects most system namespaces. */}}
+{{/* Renders a namespaceSelector from a dict with `root`, `label` and `excluded`. A selector cannot match name patterns,
+     so it also selects most system namespaces. */}}
 {{- define "stowage.namespaceSelector" -}}
 matchExpressions:
 - {key: kubernetes.io/metadata.name, operator: NotIn, values: {{ toJson .excluded }}}
@@ -14,7 +15,8 @@ matchLabels: { {{- .label }}: "true"}
 {{- end }}
 {{- end -}}
 
-{{/* {root, label}: a CEL expression that says whether the pod takes part. A label of its namespace always decides. */}}
+{{/* Renders a CEL expression that is true if the pod has opted in. Takes a dict with `root` and `label`. If the pod's
+     namespace has that label, its value always decides. */}}
 {{- define "stowage.optsIn" -}}
 {{- $system := .root.Files.Get "files/system.yaml" | fromYaml -}}
 namespaceObject.metadata.?labels[?'{{ .label }}'].orValue('') == 'true'

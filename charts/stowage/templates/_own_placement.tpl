@@ -1,4 +1,5 @@
-{{/* {root, program}: the affinity and the spread constraints of a program's pods (docs/decisions/0054-all-namespaces.md). */}}
+{{/* Renders the affinity and the spread constraints of a program's pods (docs/decisions/0054-all-namespaces.md). Takes
+     a dict with `root` and `program`. */}}
 {{- define "stowage.ownPlacement" -}}
 {{- $v := index .root.Values .program -}}
 topologySpreadConstraints:
@@ -11,7 +12,8 @@ topologySpreadConstraints:
   matchLabelKeys: [pod-template-hash]
   labelSelector:
     matchLabels: {{- include "stowage.selector" . | nindent 6 }}
-{{- /* The default affinity would outweigh a preference. Unlike anti-affinity, this still works if only one node is usable. */}}
+{{- /* Spreading over nodes is required, because the default affinity would outweigh a mere preference. Unlike
+       anti-affinity, this constraint still works if only one node is usable. */}}
 - maxSkew: 1
   topologyKey: kubernetes.io/hostname
   whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (empty $v.affinity) }}
@@ -23,8 +25,9 @@ topologySpreadConstraints:
 {{- if $v.affinity }}
 affinity: {{- toYaml $v.affinity | nindent 2 }}
 {{- else if not $v.topologySpreadConstraints }}
-{{- /* The rebalancer cannot move these pods, so they prefer nodes that stay anyway. An affinity also attracts the pods that it
-       selects. The weights are therefore far below the 100 with which system pods such as CoreDNS usually avoid each other. */}}
+{{- /* The rebalancer cannot move Stowage's own pods, so they prefer nodes that cannot be removed anyway. An affinity
+       also attracts the pods that it selects, so the weights are far below the 100 with which system pods such as
+       CoreDNS usually avoid each other. */}}
 affinity:
   nodeAffinity:
     requiredDuringSchedulingIgnoredDuringExecution:
@@ -37,7 +40,8 @@ affinity:
         topologyKey: kubernetes.io/hostname
         namespaces: [kube-system]
         labelSelector:
-          {{- /* Pods of DaemonSets and Jobs do not keep a node, and Stowage itself may be installed in kube-system. */}}
+          {{- /* Exclude pods of DaemonSets and Jobs, which do not prevent a node's removal, and Stowage's own pods,
+                 which may also run in kube-system. */}}
           matchExpressions:
           - {key: controller-revision-hash, operator: DoesNotExist}
           - {key: batch.kubernetes.io/job-name, operator: DoesNotExist}

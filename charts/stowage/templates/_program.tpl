@@ -1,5 +1,5 @@
-{{/* The Deployment, Service and so on of one program: {root, program, args}. The default scheduler places its pods, so
-     that Stowage never has to schedule itself. */}}
+{{/* Renders the Deployment, the Service and the other objects of one program. Takes a dict with `root`, `program` and
+     `args`. The default scheduler places the pods, so that Stowage never has to schedule itself. */}}
 {{- define "stowage.program" -}}
 {{- $root := .root -}}
 {{- $v := index .root.Values .program -}}
@@ -18,7 +18,8 @@ metadata:
   namespace: {{ include "stowage.namespace" $root | quote }}
   labels: {{- include "stowage.labels" . | nindent 4 }}
   {{- $own := deepCopy (default dict $root.Values.commonAnnotations) }}
-  {{- /* `kubectl stowage check` adds to this list. While routing is off, nothing else shows it. */}}
+  {{- /* `kubectl stowage check` reads this annotation to suggest a longer list. While routing is off, no other object
+         records the excluded namespaces. */}}
   {{- with and (eq .program "scheduler") $root.Values.scheduler.routing.excludedNamespaces }}
   {{- $_ := set $own "stowage.dev/excluded-namespaces" (join "," .) }}
   {{- end }}
@@ -57,7 +58,8 @@ spec:
     spec:
       schedulerName: default-scheduler
       serviceAccountName: {{ include "stowage.serviceAccount" . | quote }}
-      {{/* An automatically mounted token is valid for a year, because the API server extends it. */}}
+      {{/* The pod uses a projected token instead, because the API server extends an automatically mounted token to a
+           year. */}}
       automountServiceAccountToken: false
       {{- with $root.Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
@@ -105,7 +107,7 @@ spec:
         - {name: https, containerPort: {{ $v.port }}, protocol: TCP}
         {{- if $servesWebhook }}
         - {name: webhook, containerPort: {{ include "stowage.webhookPort" $root }}, protocol: TCP}
-        # A stopping replica answers until it has left the Service, because an eviction that gets no answer is allowed.
+        # A stopping replica keeps answering until it has left the Service, because an unanswered eviction is allowed.
         lifecycle:
           preStop:
             sleep: {seconds: {{ min 5 (div $root.Values.terminationGracePeriodSeconds 2) }}}
@@ -172,7 +174,7 @@ metadata:
   namespace: {{ include "stowage.namespace" $root | quote }}
   labels: {{- include "stowage.labels" . | nindent 4 }}
 spec:
-  # Prometheus scrapes each replica.
+  # The Service is headless, because Prometheus scrapes each replica.
   clusterIP: None
   publishNotReadyAddresses: true
   selector: {{- include "stowage.selector" . | nindent 4 }}
@@ -223,7 +225,8 @@ spec:
 {{- end -}}
 {{- end -}}
 
-{{/* {root, program, kind, name, rules as text, namespace for a Role}: a role and its binding to the program's account. */}}
+{{/* Renders a role and binds it to the program's service account. Takes a dict with `root`, `program`, `name` and
+     `rules` as YAML text. With `namespace` the result is a Role, and otherwise a ClusterRole. */}}
 {{- define "stowage.role" -}}
 {{- $place := default "" .namespace -}}
 {{- $kind := ternary "Role" "ClusterRole" (ne $place "") -}}
@@ -256,7 +259,7 @@ subjects:
   namespace: {{ include "stowage.namespace" .root | quote }}
 {{- end -}}
 
-{{/* Leases: RBAC can limit get and update to a name, but not create. */}}
+{{/* The rules for leader election. RBAC can limit get and update to one Lease, but cannot limit create. */}}
 {{- define "stowage.leaseRules" -}}
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
@@ -267,7 +270,7 @@ subjects:
   verbs: [get, update]
 {{- end -}}
 
-{{/* The API server checks the token and the permission of each client of /metrics. */}}
+{{/* These rules let a program ask the API server to authenticate and authorize the clients of /metrics. */}}
 {{- define "stowage.reviewRules" -}}
 - apiGroups: [authentication.k8s.io]
   resources: [tokenreviews]

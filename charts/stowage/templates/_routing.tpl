@@ -1,4 +1,4 @@
-{{/* What the policy does, in the form of rebalancing.routing of the scheduler's configuration. */}}
+{{/* Describes the routing policy in the format of the scheduler's setting rebalancing.routing. */}}
 {{- define "stowage.routing" -}}
 {{- $excluded := concat (list "kube-system" (include "stowage.namespace" .)) (default list .Values.scheduler.routing.excludedNamespaces) -}}
 {{- toYaml (dict "schedulerName" (include "stowage.schedulerName" .) "excludedNamespaces" (uniq $excluded)) -}}
@@ -7,7 +7,8 @@
 {{/* The names of a cluster's default scheduler, as JSON. GKE's profile optimize-utilization gives pods the second one. */}}
 {{- define "stowage.defaultSchedulers" -}}["default-scheduler", "gke.io/optimize-utilization-scheduler"]{{- end -}}
 
-{{/* The apiVersion of MutatingAdmissionPolicy. Without a cluster Helm knows no kind at all, and the version decides. */}}
+{{/* Returns the apiVersion of MutatingAdmissionPolicy. Without a cluster, Helm knows no kinds, so the Kubernetes
+     version decides. */}}
 {{- define "stowage.policyApi" -}}
 {{- $group := "admissionregistration.k8s.io" -}}
 {{- $served := .Capabilities.APIVersions -}}
@@ -19,7 +20,7 @@
 {{- end -}}
 {{- end -}}
 
-{{/* CEL: the pod has a label or an annotation with one of these keys. */}}
+{{/* Renders a CEL expression that is true if the pod has a label or an annotation with one of the given keys. */}}
 {{- define "stowage.hasMark" -}}
 {{ toJson . }}.exists(key, key in object.metadata.?labels.orValue({}) || key in object.metadata.?annotations.orValue({}))
 {{- end -}}

@@ -28,7 +28,7 @@
   verbs: [list, watch]
 {{- end }}
 {{- if has $mode (list "DryRun" "Enabled") }}
-# Plans count the memory that pods really use.
+# The rebalancer's plans consider the memory that pods really use.
 - apiGroups: [metrics.k8s.io]
   resources: [pods]
   verbs: [list]
@@ -58,7 +58,8 @@
   verbs: [create]
 {{- end }}
 {{- if include "stowage.releasesPods" .root }}
-# startFirst releases pods, as far as the policy of release_policy.yaml allows. It reads what would lose a released pod.
+# startFirst releases a pod from its ReplicaSet by a patch, which release_policy.yaml restricts. It first checks which
+# selectors would stop matching the pod.
 - apiGroups: [""]
   resources: [pods]
   verbs: [patch]
@@ -88,13 +89,13 @@
   resources: [pods/eviction]
   resourceNames: [stowage-webhook-self-test]
   verbs: [create]
-# A hold lasts longer while Karpenter removes a node voluntarily.
+# The webhook holds an eviction for longer while Karpenter removes the node voluntarily.
 - apiGroups: [karpenter.sh]
   resources: [nodeclaims]
   verbs: [list, watch]
 {{- end }}
 {{- if get (dict "on" true "auto" ($config.hotNodes).enabled) $rbac.hotNodes }}
-# Finds hot nodes.
+# The scheduler reads the nodes' usage to avoid overloaded nodes (hotNodes).
 - apiGroups: [metrics.k8s.io]
   resources: [nodes]
   verbs: [list]
@@ -154,14 +155,15 @@
 {{ include "stowage.reviewRules" . }}
 {{- end }}
 
-{{/* The mode of the rebalancer whose permissions the scheduler gets. */}}
+{{/* Returns the rebalancer mode for which the scheduler gets permissions. */}}
 {{- define "stowage.rebalancerRights" -}}
 {{- $scheduler := .Values.scheduler -}}
 {{- $config := ternary $scheduler.config dict (empty $scheduler.existingConfigMap) -}}
 {{- get (dict "on" "Enabled" "auto" ($config.rebalancing).mode) $scheduler.rbac.rebalancing | toString -}}
 {{- end -}}
 
-{{/* "yes" if the scheduler gets the permissions of startFirst. Also with enabled: false, to give pods back. */}}
+{{/* Returns "yes" if the scheduler gets the permissions for startFirst. It keeps them with `enabled: false`, so that it
+     can return released pods to their ReplicaSets. */}}
 {{- define "stowage.releasesPods" -}}
 {{- $scheduler := .Values.scheduler -}}
 {{- $config := ternary $scheduler.config dict (empty $scheduler.existingConfigMap) -}}
@@ -172,7 +174,8 @@
 {{- end -}}
 
 {{- define "stowage.historyRules" }}
-# The rebalancer's history. The scheduler creates it by a server-side apply, which RBAC can limit to a name.
+# This ConfigMap stores the rebalancer's history. The scheduler creates it by a server-side apply, which RBAC can limit
+# to a name.
 - apiGroups: [""]
   resources: [configmaps]
   resourceNames: [{{ include "stowage.name" . }}-rebalancer]

@@ -6,7 +6,8 @@
 {{- $namespace := include "stowage.namespace" . }}
 {{- $host := printf "%s.%s.svc" $name $namespace }}
 {{- $configuration := printf "%s-evictions" (include "stowage.clusterName" $me) }}
-{{- /* cert-manager owns the caBundle of its configuration, so Helm 4 would report a conflict if the chart wrote it again. */}}
+{{- /* With cert-manager the configuration has a different name. cert-manager owns its caBundle, so Helm 4 would report
+       a conflict if the chart later wrote that field. */}}
 {{- $ofCertManager := printf "%s-cert-manager" $configuration }}
 {{- $bundle := $webhook.caBundle }}
 {{- $days := 3650 }}
@@ -20,7 +21,8 @@ metadata:
 spec:
   selector:
     {{- include "stowage.selector" $me | nindent 4 }}
-    {{- /* All these pods have the next label too. AKS Automatic refuses two Services with the same selector. */}}
+    {{- /* This extra label matches the same pods. It is needed because AKS Automatic refuses two Services with the same
+           selector. */}}
     {{- $podLabels := include "stowage.labels" (dict "root" . "program" "scheduler" "more" .Values.scheduler.podLabels "pods" true) | fromYaml }}
     {{- pick $podLabels "app.kubernetes.io/part-of" | toYaml | nindent 4 }}
   ports:
@@ -79,13 +81,14 @@ metadata:
   name: {{ ternary $ofCertManager $configuration (not (empty $webhook.certManager)) | quote }}
   labels: {{- include "stowage.labels" $me | nindent 4 }}
   annotations:
-    # Otherwise AKS edits the namespaceSelector, and the next server-side apply fails with a conflict.
+    # Without this, AKS edits the namespaceSelector, and the next server-side apply fails with a conflict.
     admissions.enforcer/disabled: "true"
     {{- if $webhook.certManager }}
     cert-manager.io/inject-ca-from: {{ printf "%s/%s" $namespace $name | quote }}
     {{- end }}
 webhooks:
-# The API server does not repeat a lost call. It calls both entries at the same time, and one refusal holds the eviction.
+# The webhook is registered twice, because the API server does not retry a lost call. It calls both entries in parallel,
+# and a refusal by either blocks the eviction.
 {{- range $entry := list (list "evictions" "/evictions") (list "backup.evictions" "/evictions/backup") }}
 - name: {{ first $entry }}.stowage.dev
   admissionReviewVersions: [v1]

@@ -30,7 +30,7 @@ spec:
     path: {{ . }}
     interval: {{ $monitor.interval }}
     {{- if eq $program "operator" }}
-    # Keeps the label namespace of a group.
+    # Keeps the namespace label of a StatefulGroup's metrics, which Prometheus would otherwise overwrite.
     honorLabels: true
     {{- end }}
     {{- with $monitor.authorization }}
@@ -40,8 +40,8 @@ spec:
     {{- end }}
     tlsConfig: {{- include "stowage.monitorTls" (dict "me" $me "tls" $monitor.tlsConfig) | nindent 6 }}
     relabelings:
-    # Alerts and dashboards select this job. /metrics/slis has another one, because alerts count `up` by job and two
-    # targets must not have the same labels.
+    # Alerts and dashboards select this job. /metrics/slis gets a separate job, because alerts count `up` by job, and
+    # two targets must not have the same labels.
     - {action: replace, targetLabel: job, replacement: stowage-{{ $program }}{{ if ne . "/metrics" }}-slis{{ end }}}
     {{- with $monitor.relabelings }}{{ toYaml . | nindent 4 }}{{ end }}
     {{- with $monitor.metricRelabelings }}

@@ -25,7 +25,7 @@ spec:
     {{- end }}
     {{- end }}
   {{- if and (eq $program "scheduler") (include "stowage.servesWebhook" $) }}
-  # No selector matches the API server of a managed cluster.
+  # The webhook's port is open to all sources, because no selector matches the API server of a managed cluster.
   - ports:
     - {port: {{ include "stowage.webhookPort" $ }}, protocol: TCP}
   {{- end }}

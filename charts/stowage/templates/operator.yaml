@@ -11,7 +11,7 @@
 {{- if and .Values.scheduler.enabled (first $accounts).create (last $accounts).create (last $accounts).name (eq (first $accounts).name (last $accounts).name) }}
 {{- fail "operator.serviceAccount.name and scheduler.serviceAccount.name must differ: the two need different permissions" }}
 {{- end }}
-{{/* The scheduler of members whose template names none. It must exist in the cluster. */}}
+{{/* This scheduler places the members whose pod template has no schedulerName. It must exist in the cluster. */}}
 {{- $scheduler := ternary (include "stowage.schedulerName" .) "default-scheduler" .Values.scheduler.enabled }}
 {{- $args = append $args (printf "--scheduler-name=%s" (default $scheduler .Values.operator.schedulerName)) }}
 {{- $args = append $args (printf "--agent-image=%s" (include "stowage.image" .)) }}

@@ -2,7 +2,8 @@
 {{- range $project, $api := $apis }}
 {{- if and $.Values.scheduler.enabled (get $.Values.scheduler.podGroups.installCRDs $project) }}
 {{- $name := printf "podgroups.%s" (dir $api) }}
-{{- /* Also with --take-ownership, which would replace the project's full schema by this one. */}}
+{{- /* Refuse an existing CRD that this release does not own. Otherwise --take-ownership would replace the upstream
+       project's full schema with this one. */}}
 {{- with lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" $name }}
 {{- $marks := default dict .metadata.annotations }}
 {{- if or (ne (get $marks "meta.helm.sh/release-name") $.Release.Name) (ne (get $marks "meta.helm.sh/release-namespace") $.Release.Namespace) }}
@@ -16,7 +17,7 @@ metadata:
   name: {{ $name }}
   labels: {{- include "stowage.labels" (dict "root" $) | nindent 4 }}
   annotations:
-    # The operators of jobs fail without it.
+    # Keep the CRD after an uninstall, because the operators that create PodGroups fail without it.
     helm.sh/resource-policy: keep
 spec:
   group: {{ dir $api }}

@@ -2,8 +2,8 @@
 {{- $me := dict "root" . "program" "scheduler" }}
 {{- $name := printf "%s-releases" (include "stowage.clusterName" $me) }}
 {{- $cost := "controller.kubernetes.io/pod-deletion-cost" }}
-# RBAC cannot limit a patch to fields. This policy lets the scheduler release a pod, give it back
-# (lib/snapshot/released_pods.cc) and record attempts to evict it, and nothing else.
+# RBAC cannot limit a patch to certain fields. This policy only lets the scheduler release a pod from its ReplicaSet,
+# return it (lib/snapshot/released_pods.cc), and record attempts to evict it.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -20,7 +20,8 @@ spec:
     expression: request.userInfo.username == {{ printf "system:serviceaccount:%s:%s" (include "stowage.namespace" .) (include "stowage.serviceAccount" $me) | toJson }}
   variables:
   - {name: releases, expression: "'stowage.dev/released' in object.metadata.?annotations.orValue({})"}
-  # A release and its undoing lead between the same two states. If the patch is neither, both are the same.
+  # Releasing and returning a pod switch between the same two states, so the rules below check both directions. For any
+  # other patch, the two states must be the same.
   - {name: owned, expression: "variables.releases ? oldObject.metadata : object.metadata"}
   - {name: released, expression: "variables.releases ? object.metadata : oldObject.metadata"}
   {{- range $state := list "owned" "released" }}
@@ -49,7 +50,8 @@ spec:
   - name: optedIn
     expression: >-
       {{- include "stowage.optsIn" (dict "root" . "label" "stowage.dev/rebalance") | nindent 6 }}
-      {{- /* The webhook also holds system pods, because they are evicted anyway (MoveRules::isSelectedForHolds). */}}
+      {{- /* The webhook also holds the evictions of system pods, because a drain evicts them anyway
+             (MoveRules::isSelectedForHolds). */}}
       {{- if and .Values.scheduler.allNamespaces (include "stowage.servesWebhook" .) }} || (
       !namespaceObject.metadata.?labels[?'stowage.dev/rebalance'].hasValue() &&
       !(namespaceObject.metadata.name in {{ list "kube-system" "kube-node-lease" (include "stowage.namespace" .) | toJson }}))
@@ -64,7 +66,7 @@ spec:
       'the scheduler may not change the {{ trimSuffix "s" $field }} ' + string(variables.other_{{ $field }}[0]) + '. {{ $remedy }}'
     expression: size(variables.other_{{ $field }}) == 0
   {{- end }}
-  # This cost makes a ReplicaSet delete the new pod when it gets the released one back.
+  # This deletion cost makes a ReplicaSet delete the new pod when the released pod is returned to it.
   - message: the scheduler may only set its own deletion cost on a pod of a Deployment in a namespace that has opted in, and remove that cost
     expression: >-
       variables.newCost == variables.oldCost || (variables.oldCost == '-2147483601' && variables.newCost == '') || (
@@ -80,7 +82,8 @@ spec:
       '","replicaSet":"' + variables.set.name + '","replicaSetUid":"' + variables.set.uid + '",') &&
       variables.owned_ownerReferences.filter(o, o.uid != variables.set.uid) ==
       variables.released_ownerReferences.filter(o, o.uid != variables.set.uid && !o.?controller.orValue(false)))
-  # While the ReplicaSet is an owner, no reference to a Deployment makes the garbage collector delete the pod.
+  # As long as the ReplicaSet stays an owner, a wrong reference to a Deployment cannot make the garbage collector delete
+  # the pod.
   - message: the controller of a released pod must be a Deployment, and its ReplicaSet must stay an owner
     expression: >-
       variables.isUnchanged || !variables.releases || (

@@ -1,7 +1,8 @@
 {{- if and .Values.scheduler.enabled .Values.scheduler.routing.enabled }}
 {{- $me := dict "root" . "program" "scheduler" }}
 {{- $routing := include "stowage.routing" . | fromYaml }}
-{{- /* The scheduler places a pod with this mark even if no profile has the name any more (lib/conventions/scheduler_names.h). */}}
+{{- /* The scheduler places a pod that is marked with this value, even if its profile has since been renamed
+       (lib/conventions/scheduler_names.h). */}}
 {{- $routedTo := printf "%s/%s/%s" (include "stowage.namespace" .) (include "stowage.name" $me) $routing.schedulerName }}
 {{- $api := include "stowage.policyApi" . }}
 apiVersion: {{ $api }}
@@ -10,7 +11,7 @@ metadata:
   name: {{ include "stowage.clusterName" $me | quote }}
   labels: {{- include "stowage.labels" $me | nindent 4 }}
   annotations:
-    # For kubectl stowage check.
+    # `kubectl stowage check` reads these annotations.
     stowage.dev/scheduler-name: {{ $routing.schedulerName | quote }}
     {{- if .Values.scheduler.allNamespaces }}
     stowage.dev/all-namespaces: "true"
@@ -18,8 +19,9 @@ metadata:
 spec:
   failurePolicy: Ignore
   reinvocationPolicy: Never
-  # The scheduler's pods, which the API server watches anyway. Its cache of Deployments would freeze with the first
-  # uninstall, until it restarts (https://github.com/kubernetes/kubernetes/issues/130887).
+  # The parameters are the scheduler's pods, which the API server watches anyway. Deployments would not work: after the
+  # first uninstall, the API server's cache of them would be stale until it restarts
+  # (https://github.com/kubernetes/kubernetes/issues/130887).
   paramKind: {apiVersion: v1, kind: Pod}
   matchConstraints:
     matchPolicy: Equivalent
@@ -37,7 +39,7 @@ spec:
       params.?status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')
   - name: of-default-scheduler
     expression: object.spec.schedulerName in {{ include "stowage.defaultSchedulers" . }}
-  # Mirror pods always have one.
+  # This also excludes mirror pods, which always have a nodeName.
   - name: no-node
     expression: object.spec.?nodeName.orValue('') == ''
   - name: no-daemon
@@ -75,11 +77,13 @@ spec:
       !{{ include "stowage.hasMark" $ofPodGroups }}
   {{- end }}
   {{- if not (and $podGroups (semverCompare ">=1.37.0-0" .Capabilities.KubeVersion.Version)) }}
-  # Stowage reads Kubernetes' PodGroup as v1beta1, which 1.37 is the first to serve. 1.35 has workloadRef for schedulingGroup.
+  # Stowage reads Kubernetes' PodGroup as v1beta1, which is served since 1.37. In 1.35, the field schedulingGroup is
+  # called workloadRef.
   - name: no-scheduling-group
     expression: "!has(object.spec.schedulingGroup) && !has(object.spec.workloadRef)"
   {{- end }}
-  # The limits of lib/scheduling/state/unsupported.cc. The mutation checks them, because conditions cannot use variables.
+  # These variables measure a pod against the limits in lib/scheduling/state/unsupported.cc. The mutation checks them,
+  # because match conditions cannot use variables.
   variables:
   {{- range $field, $term := dict "nodeAffinity" "preference" "podAffinity" "podAffinityTerm" "podAntiAffinity" "podAffinityTerm" }}
   - name: {{ $field }}Terms
@@ -108,7 +112,7 @@ spec:
       size(variables.podAffinityTerms) <= 128 && size(variables.podAntiAffinityTerms) <= 128 && size(variables.constraints) <= 128 &&
       variables.nodeAffinityTerms.map(t, size(t.?matchExpressions.orValue([])) + size(t.?matchFields.orValue([]))).sum() <= 1000 &&
       variables.entries <= 10000
-  # Conditions cannot read the namespace either.
+  # The opt-in is a variable too, because match conditions cannot read the namespace.
   - name: optedIn
     expression: >-
       {{- include "stowage.optsIn" (dict "root" . "label" "stowage.dev/schedule") | nindent 6 }}

@@ -23,7 +23,7 @@ metadata:
   labels: {{- include "stowage.labels" $me | nindent 4 }}
 data:
   scheduler.yaml: |
-    {{- /* helm template and GitOps tools do not show the notes. */}}
+    {{- /* Repeat the warnings as comments here, because helm template and GitOps tools do not show NOTES.txt. */}}
     {{- include "stowage.ignoredConfig" . | replace "\n" "\n    # " }}
     {{- include "stowage.schedulerConfig" . | nindent 4 }}
 ---
