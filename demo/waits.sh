@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The demo's ways to wait. Each has a deadline, and says what did not happen.
+# Helpers with which the demo waits. Each has a deadline, and reports what it was waiting for.
 
 pause() { read -rt 0.3 <> <(:) || true; }
 

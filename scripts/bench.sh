@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs every benchmark of single parts in a release build: bench.sh BUILD_DIR
-# The other programs in that folder take arguments, and have their own targets in bench.mk.
+# usage: bench.sh BUILD_DIR
+# Runs every microbenchmark of a release build. The other programs in BUILD_DIR/bench take arguments, and have their own
+# targets in bench.mk.
 set -euo pipefail
 build=${1:?usage: bench.sh BUILD_DIR}
 found=no

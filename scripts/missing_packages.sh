@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Prints those of the named Debian packages (NAME or NAME:ARCHITECTURE) that are not installed, on one line.
-# A system without Debian's packages gets none: it fails if a program is missing there, and CMake looks for the libraries.
+# Prints, on one line, which of the given Debian packages (NAME or NAME:ARCHITECTURE) are not installed. On a system
+# without apt, it prints none and only fails if a required program is missing. CMake checks the libraries there.
 set -euo pipefail
 
-# has_program PACKAGE: false if the package stands for a program that the build needs, and that program is not there.
+# has_program PACKAGE: fails if the package provides a program that the build needs, and that program is missing.
 has_program() {
   local compiler=${CXX:-c++}
   case $1 in
@@ -24,12 +24,12 @@ else
     exit 1
   fi
 fi
-# An older CMake would only say that it cannot read the presets.
+# Check the version here, because an older CMake would only say that it cannot read the presets.
 if version=$(cmake --version 2>/dev/null) && [[ $version =~ version\ (3\.([0-9]+)[0-9.]*) ]] && ((BASH_REMATCH[2] < 25)); then
   echo "CMake 3.25 or newer is needed; this is ${BASH_REMATCH[1]}. README.md names the supported systems." >&2
   exit 1
 fi
-# The scripts of tests and demo run with the python3 of the PATH, which may be another one than Debian's.
+# The tests and the demo use the python3 in PATH, which may not be Debian's.
 if [[ " $* " == *" python3-yaml "* && " ${missing[*]} " != *" python3"* ]] &&
   ! python3 -c 'import sys, yaml; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
   echo "Python 3.11 or newer with PyYAML is needed, and $(command -v python3) is not that. Install PyYAML, or change your PATH." >&2

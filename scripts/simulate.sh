@@ -8,7 +8,7 @@ unset CDPATH
 readonly IMAGE=localhost/stowage-plugin
 readonly GUIDE=docs/start/packages.md
 readonly SOURCES=(CMakeLists.txt CMakePresets.json LICENSE VERSION cmake cmd lib packaging scripts/packages.mk scripts/simulate)
-# Without all objects of these resources, no plan is safe.
+# A plan is safe only if the plugin has all objects of these resources.
 readonly REQUIRED=nodes,pods,namespaces,poddisruptionbudgets.policy
 # bash 3.2 cannot expand braces in an array that is declared readonly.
 OPTIONAL=(
@@ -45,7 +45,7 @@ HELP
 }
 
 say() { printf '%s\n' "$*" >&2; }
-# Exit code 1 is an answer of the plugin: a pod does not fit.
+# Errors exit with 2, because the plugin uses 1 to say that a pod does not fit.
 die() {
   say "error: $*"
   exit 2
@@ -188,7 +188,8 @@ build_image() {
   (cd "$clone" && "$engine" build "${options[@]}" --file scripts/simulate/Dockerfile . >&2 </dev/null) ||
     die "the build failed. It needs Docker Hub (or BASE=IMAGE), deb.debian.org and 2 GB of disk." \
       "If a compiler was killed, stop other containers, or give the engine's virtual machine more memory."
-  # Docker's builder with the driver docker-container keeps the image in its cache. The old builder refuses --load.
+  # Docker's docker-container driver leaves the image in its build cache, so retry with --load. The first attempt omits
+  # that flag, because the legacy builder refuses it.
   image_is_current || (cd "$clone" && "$engine" build --load "${options[@]}" --file scripts/simulate/Dockerfile . >&2 </dev/null) ||
     die "$engine built the image, but did not store it. Try: docker buildx use default"
   [[ -z $old || $old == "$(image_id latest)" ]] || "$engine" rmi "$old" >/dev/null 2>&1 || true
@@ -248,7 +249,7 @@ read_cluster() {
   fi
   [[ -s $work/in/cluster/autoscaler.json ]] || rm "$work/in/cluster/autoscaler.json"
   if [[ $verb == check ]]; then
-    # Without them, the plugin says that it could not check the webhooks.
+    # If this fails, the plugin reports that it could not check the webhooks.
     save webhooks validatingwebhookconfigurations,mutatingwebhookconfigurations || rm "$work/in/cluster/webhooks.json"
   elif $wants_usage; then
     save usage pods.metrics.k8s.io -A || rm "$work/in/cluster/usage.json"
@@ -295,7 +296,7 @@ main() {
     run_plugin
   fi
   find_engine || explain_missing_engine
-  # The cluster comes first, so that nobody waits for the build only to learn that a permission is missing.
+  # Read the cluster before the long build, so that a missing permission is reported at once.
   if $reads_cluster; then read_cluster; fi
   image_is_current || build_image
   run_plugin

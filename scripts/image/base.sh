@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Makes the base that the image is built on, from Debian's packages alone, and prints where it is: the root of a minimal
-# Debian with the updates of today, as a tar in the cache. Needs no registry of images; needs root, debootstrap, and a
-# host that is Debian itself, whose package sources it takes over. FRESH=1 creates it again.
+# Creates the base for Stowage's image, and prints its path. The base is a tar file in the cache with a minimal, fully
+# updated Debian. It is built from Debian's packages, so no image registry is needed. The script needs root, debootstrap
+# and a Debian host, whose package sources it copies. FRESH=1 recreates the base.
 #
-# base.sh [SUITE]     bookworm (Debian 12, the default) or trixie (Debian 13)
+# usage: base.sh [SUITE], where SUITE is bookworm (Debian 12, the default) or trixie (Debian 13)
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 # shellcheck source=scripts/lib/common.sh
@@ -22,7 +22,7 @@ if [[ -f $out && -z ${FRESH:-} ]]; then
   exit 0
 fi
 
-# With the updates, so that the image's libraries have the distribution's fixes.
+# Include the suites -updates and -security, so that the image's libraries have Debian's fixes.
 own_suite="$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)"
 # shellcheck disable=SC2016  # apt's own variables
 sources="$(apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) main' 'Created-By: Packages' 'Origin: Debian' \
@@ -37,7 +37,7 @@ cp /etc/resolv.conf "$root/etc/resolv.conf"
 DEBIAN_FRONTEND=noninteractive chroot "$root" sh -ec 'apt-get update -qq; apt-get dist-upgrade -y -qq; apt-get clean' >>"$out.log" 2>&1 ||
   { tail -n 20 "$out.log" >&2; die "upgrading the base failed; the whole log is $out.log"; }
 rm -rf "$root"/var/lib/apt/lists/* "$root/etc/resolv.conf" "$root"/var/log/*
-# Devices are the builder's business.
+# Leave out the device files, which the image builder provides.
 tar --numeric-owner --sort=name --exclude='./dev/*' -C "$root" -cf "$out.new" .
 mv "$out.new" "$out"
 rm -f "$out.log"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds the image and writes build/image: stowage-VERSION.oci.tar (what docker load, podman load and ctr images import
-# take), its tag, its digest and the SBOM. See --help.
+# Builds the image. Writes stowage-VERSION.oci.tar, its tag, its digest and the SBOM into build/image. docker load,
+# podman load and ctr images import accept the archive. See --help.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 cd "$here/../.."
@@ -31,7 +31,7 @@ environment
 HELP
 }
 
-# An image.digest that the release has from an earlier command would win over the tag.
+# The printed Helm command clears image.digest, because a digest from an earlier installation would override the tag.
 print_commands() {
   local archive=$1 tag=$2 registry=${REGISTRY:-registry.example.com} transport flags=''
   transport=$(transport_of "$archive")
@@ -69,7 +69,7 @@ main() {
   mkdir -p "$out"
   rm -f "$archive" "$out"/{digest,tag,id,stowage.spdx.json}
 
-  # The name keeps the layers for the next build, which takes it over.
+  # The tag keeps the layers cached until the next build moves it to a new image.
   build_stage bookworm "$arch" "${BASE:-}" --tag "localhost/stowage-build:$arch" --iidfile "$out/id"
   id=$(sed 's/^sha256://' "$out/id")
   rm "$out/id"

@@ -7,7 +7,7 @@ builder() {
   for name in ${BUILDER:-docker podman buildah}; do
     command -v "$name" >/dev/null || continue
     case "$name" in
-      docker) docker info >/dev/null 2>&1 || continue ;; # the client alone builds nothing
+      docker) docker info >/dev/null 2>&1 || continue ;; # Docker is unusable without a running daemon.
     esac
     printf '%s\n' "$name"
     return 0
@@ -15,16 +15,18 @@ builder() {
   die "no ${BUILDER:-docker, podman or buildah} that works is here. Type: apt-get install buildah debootstrap"
 }
 
-# buildah works in a store of our own: what a killed build left there, a gigabyte of objects, can be removed without asking
-# whose it is. podman and docker are used as their user set them up.
+# Runs buildah with a separate store, so that the leftovers of a killed build, about a gigabyte, can be deleted safely.
+# podman and docker use the store that their user has configured.
 own_buildah() { buildah --root "$(stowage_cache)/image/storage" --runroot "$(stowage_cache)/image/storage-run" "$@"; }
 
-# base.sh copies the package sources of this machine, so they must be Debian's. Ubuntu has debootstrap, too.
+# base.sh copies this machine's package sources, so they must be Debian's. Finding debootstrap is not enough, because
+# Ubuntu has it too.
 can_make_base() {
   [[ $(id -u) -eq 0 ]] && command -v debootstrap >/dev/null && [[ -n $(apt-get indextargets 'Origin: Debian' 2>/dev/null) ]]
 }
 
-# load_base SUITE: the name of the base in the builder's store: by content, so that a new base is a new name.
+# load_base SUITE: imports the base into the builder's store, and prints its name. The name contains a checksum, so a
+# changed base gets a new name.
 load_base() {
   local tar name container
   tar="$(FRESH=${NO_CACHE:-} scripts/image/base.sh "$1")"
@@ -44,7 +46,7 @@ load_base() {
   printf '%s\n' "$name"
 }
 
-# What earlier builds left in the store of podman or buildah, newest first; images without a name only.
+# Lists the untagged images that earlier builds left in the store of podman or buildah, newest first.
 left_behind() {
   local label
   for label in dev.stowage.stage=build org.opencontainers.image.title=stowage; do
@@ -52,7 +54,7 @@ left_behind() {
   done
 }
 
-# Sets `tool`, and for podman and buildah `containers`, their command.
+# Sets `tool` to the builder's name. For podman and buildah, the array `containers` is the command that runs it.
 open_builder() {
   tool="$(builder)"
   containers=("$tool")
@@ -62,33 +64,36 @@ open_builder() {
     exec 8>"$(stowage_cache)/image/.building"
     flock 8
     own_buildah rm --all >/dev/null
-    # Not by --no-cache, which makes each layer for each of the two builds below.
+    # Empty the store instead of passing --no-cache, which would rebuild every layer in both builds below.
     [[ -z ${NO_CACHE:-} ]] || own_buildah rmi --all --force >/dev/null
   fi
   export SOURCE_DATE_EPOCH="${SOURCE_DATE_EPOCH:-$(source_date)}"
-  # A chroot needs no rights to make namespaces, and there is a runtime only where somebody installed one.
+  # Isolation by chroot needs neither the permission to create namespaces nor a container runtime.
   export BUILDAH_ISOLATION="${BUILDAH_ISOLATION:-chroot}"
 }
 
-# podman and buildah are one code: layers are kept, times are those of the commit, objects come out of the host's ccache.
+# Builds with podman or buildah, which take the same flags. Layers are cached, files get the commit's time, and the
+# compiler uses the host's ccache.
 build_with_containers() {
   local packages=$1 ccache="${CCACHE_DIR:-$HOME/.cache/ccache}" id before after
   shift
   mkdir -p "$ccache"
   arguments+=(--layers --build-arg CCACHE_DIR=/ccache --volume "$ccache:/ccache")
   before="$(left_behind)"
-  # Apart and without --timestamp: ccache knows a compiler by its time. With a name, or a build for another system would remove it.
+  # Build the packages stage separately and without --timestamp, because ccache identifies a compiler by its
+  # modification time. The tag keeps a build for another system from removing the stage.
   "${containers[@]}" build "${arguments[@]}" --quiet --target packages --tag "$packages" . >/dev/null
-  # Not quiet: the compiler's progress and errors come on standard output.
+  # Omit --quiet, because the compiler's progress and errors appear on standard output.
   "${containers[@]}" build "${arguments[@]}" --timestamp "$SOURCE_DATE_EPOCH" "$@" . >&2
   after="$(left_behind)"
-  # New layers take the place of the old ones; those that are still used are refused, and stay.
+  # If the build created new layers, remove the old ones. rmi refuses to remove those that are still in use.
   if [[ -n $before ]] && grep -qvxF -e "$before" <<<"$after"; then
     while read -r id; do "${containers[@]}" rmi "$id" >/dev/null 2>&1 || true; done <<<"$before"
   fi
 }
 
-# build_stage SUITE ARCH BASE OPTION...: an empty BASE is made here, or pulled. The options are the builder's, such as --tag.
+# build_stage SUITE ARCH BASE OPTION...: if BASE is empty, the base is created locally or pulled. The options, such as
+# --tag, are passed to the builder.
 build_stage() {
   local suite=$1 arch=$2 base=$3 own
   shift 3
@@ -111,7 +116,7 @@ build_stage() {
 
   say "building for $arch with $tool on $base"
   case "$tool" in
-    # Mounts of caches are BuildKit's. It takes the architecture of an image FROM scratch only from --platform.
+    # Cache mounts need BuildKit. For an image FROM scratch, BuildKit takes the architecture only from --platform.
     docker) DOCKER_BUILDKIT=1 docker build --platform "linux/$arch" "${arguments[@]}" "$@" . ;;
     *) build_with_containers "localhost/stowage-packages:$suite-$arch" "$@" ;;
   esac

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# closure.sh BUILD_DIR OUT: fills OUT with the root of the image: the programs of BUILD_DIR, stripped, every shared
-# library that they load, the loader, time zones, the few files of /etc that the C library reads, and the papers: the SBOM, licences,
-# and the entries of dpkg's database that scanners look for. Runs where the programs were built, on Debian.
+# usage: closure.sh BUILD_DIR OUT
+# Fills OUT with the image's root file system: the stripped programs of BUILD_DIR, their shared libraries, the loader,
+# time zones, and the files in /etc that the C library reads. It also adds the SBOM, licences, and the entries of dpkg's
+# database that scanners look for. Run it on the Debian system on which the programs were built.
 #
-# SOURCE_DATE_EPOCH   time of every file; STOWAGE_COMMIT what the SBOM says that it was built from
+# SOURCE_DATE_EPOCH sets the time of every file. STOWAGE_COMMIT is the commit that the SBOM names.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/image/programs.sh
@@ -24,20 +25,21 @@ check_hardening "$out"/usr/bin/*
 [[ -z $(loader_of "$out/usr/bin/stowage-agent") ]] || { echo "error: stowage-agent is not linked statically: see the warning of cmake" >&2; exit 1; }
 
 libraries="$(libraries_of "$build" "$multicall")"
-# Names are looked up in files and by DNS, and since glibc 2.34 both are in libc itself: no module is loaded for them.
+# No NSS module is needed, because since glibc 2.34 libc itself resolves names through files and DNS.
 while IFS= read -r library; do
   folder="$out$(realpath "$(dirname "$library")")"
   mkdir -p "$folder"
   cp -L "$library" "$folder/"
 done <<<"$libraries"
 
-# Of a merged /usr: where the loader and its name in the programs look. Only amd64 has lib64.
+# Create the links of a merged /usr, through which programs find the loader and libraries. Only amd64 has lib64.
 for name in lib lib64; do
   [[ ! -d $out/$name ]] || { echo "error: /$name is no link to usr/$name: this is not a system with a merged /usr" >&2; exit 1; }
   [[ ! -d $out/usr/$name ]] || ln -s "usr/$name" "$out/$name"
 done
 
-# For the rebalancer's windows. Names of zones begin with a capital; the rest is tables, variants and a link to /etc.
+# The rebalancer's time windows need time zones. Only the entries that begin with a capital letter are zones. The others
+# are tables, variants and a link to /etc.
 [[ -f /usr/share/zoneinfo/UTC ]] || { echo "error: there are no time zones. Type: apt-get install tzdata" >&2; exit 1; }
 mkdir "$out/usr/share/zoneinfo"
 cp -RP /usr/share/zoneinfo/[[:upper:]]* "$out/usr/share/zoneinfo/"
@@ -45,7 +47,7 @@ cp -RP /usr/share/zoneinfo/[[:upper:]]* "$out/usr/share/zoneinfo/"
 echo 'hosts: files dns' >"$out/etc/nsswitch.conf"
 echo 'stowage:x:65532:65532:stowage:/:/usr/sbin/nologin' >"$out/etc/passwd"
 echo 'stowage:x:65532:' >"$out/etc/group"
-# Trivy knows Debian only by debian_version.
+# Trivy recognizes a Debian image only by /etc/debian_version.
 cp -L /etc/os-release /etc/debian_version "$out/etc/"
 cp LICENSE "$out/usr/share/doc/stowage/LICENSE"
 python3 scripts/image/sbom.py "$build" "$out"

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by the project's scripts: messages, the check for Go, and building a binary of a Go module into the cache once.
+# Functions that the project's scripts share, such as for messages, finding Go, and building Go programs into the cache.
 
 say() { printf '%s\n' "$*" >&2; }
 die() {
@@ -13,13 +13,15 @@ stowage_cache() { printf '%s\n' "${STOWAGE_CACHE:-$HOME/.cache/stowage}"; }
 # This machine's architecture, as Debian, Go and images name it.
 own_architecture() { uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/'; }
 
-# The revision of the sources and its time, in the root of the checkout. An unpacked archive has no commit, but its files have that time.
+# These print the revision of the sources and its time. Call them in the root of the checkout. An unpacked source
+# archive has no git history, but its files have the commit's time.
 source_revision() { git describe --always --dirty --abbrev=12 2>/dev/null || echo unknown; }
 source_date() { git log -1 --format=%ct 2>/dev/null || stat -c %Y VERSION; }
 
 readonly STOWAGE_GO_MIN_MINOR=26
 
-# The command that installs a Go that is new enough, as one line to type. Unpacking over an old Go breaks both (go.dev/doc/install).
+# Prints a command that installs a recent enough Go. It first removes the old Go, because unpacking over it would break
+# the installation (go.dev/doc/install).
 go_install_command() {
   local archive
   archive="go1.26.8.linux-$(own_architecture).tar.gz"
@@ -28,8 +30,8 @@ go_install_command() {
     "$archive" "$archive"
 }
 
-# True when a Go of at least 1.STOWAGE_GO_MIN_MINOR is on the PATH, in /usr/local/go, or one that fetches
-# its own newer toolchain. Adds /usr/local/go/bin to PATH when that is where it is.
+# Succeeds if Go 1.STOWAGE_GO_MIN_MINOR or newer is available: on the PATH, in /usr/local/go, or as a toolchain that an
+# older Go downloads. Adds /usr/local/go/bin to PATH if necessary.
 have_go() {
   local dir version
   dir="$(dirname "${BASH_SOURCE[0]}")/../../tests/controlplane"
@@ -51,15 +53,15 @@ require_go() {
   exit 1
 }
 
-# exec_go_build ARGUMENT...: `go build` in place of this shell. All builds have the same settings, and so share compiled packages.
-# Debug information and garbage collection are much of the compiler's time.
+# exec_go_build ARGUMENT...: replaces this shell with `go build`. All builds use the same settings, so that they share
+# compiled packages. The settings save compile time by omitting debug information and collecting garbage less often.
 exec_go_build() {
   CGO_ENABLED=0 GOWORK=off GOGC=400 GOMEMLIMIT=2GiB exec go build -gcflags=all=-dwarf=false "$@"
 }
 
 # build_go_binary MODULE_DIR PACKAGE OUT LDFLAGS HINT [FLAG...]
-# Builds PACKAGE of the module into OUT unless it is there; OUT appears atomically. HINT is what to
-# expect of a first build. The caller holds the lock of OUT's folder.
+# Builds PACKAGE into OUT, unless OUT exists. OUT is created atomically. HINT tells the user how long the build takes.
+# The caller must hold the lock of OUT's folder.
 build_go_binary() {
   local module="$1" package="$2" out="$3" ldflags="$4" hint="$5"
   local name log begin pid
@@ -71,7 +73,7 @@ build_go_binary() {
   say "building $name (once; $hint)"
   (cd "$module" && exec_go_build -ldflags "$ldflags" "${@:6}" -o "$out.tmp.$$" "$package") >"$log" 2>&1 9>&- &
   pid=$!
-  # A background command of a script ignores Ctrl-C: end it ourselves.
+  # A script's background commands ignore Ctrl-C, so the trap has to stop the build.
   # shellcheck disable=SC2064  # the id and the name of now
   trap "kill $pid 2>/dev/null; rm -f '$out.tmp.$$'; exit 130" INT TERM HUP
   local next=$((SECONDS + 30))
@@ -98,17 +100,19 @@ check_registry() {
     die "REGISTRY=$REGISTRY is no registry. Write it in lower case, like registry.example.com/team"
 }
 
-# transport_of ARCHIVE: its format, as skopeo and buildah name it. Docker writes OCI archives from version 25 on.
+# transport_of ARCHIVE: prints the archive's format, as skopeo and buildah name it. Docker writes OCI archives since
+# version 25.
 transport_of() { if tar -tf "$1" index.json >/dev/null 2>&1; then echo oci-archive; else echo docker-archive; fi; }
 
-# In the root of the checkout: HELM, or the helm in PATH, or that of the tests.
+# Prints $HELM, or else the helm in PATH, or else the one that the tests use. Call it in the root of the checkout.
 find_helm() {
   if [[ -n ${HELM:-} ]]; then echo "$HELM"; return; fi
   command -v helm || { tests/tools/tools.sh build helm >&2 && tests/tools/tools.sh path helm; }
 }
 
-# python_tools NAME REQUIREMENTS: prints a virtual environment in the cache that has these packages from PyPI, installed once for
-# each state of that file. The environment was moved, so start Python programs with FOLDER/bin/python -m.
+# python_tools NAME REQUIREMENTS: prints the path of a cached virtual environment with these packages from PyPI. It is
+# recreated whenever the file changes. The environment is moved after its creation, which breaks its scripts, so run
+# programs with FOLDER/bin/python -m.
 python_tools() (
   venv=$(stowage_cache)/$1/$(sha256sum "$2" | cut -c1-16)
   if [[ ! -x $venv/bin/python ]]; then
@@ -119,7 +123,7 @@ python_tools() (
       cat "$venv.log" >&2
       die "the packages of $2 cannot be installed: python3 -m venv and PyPI are needed"
     fi
-    # Of two that install at the same time the first wins, with the same files.
+    # If a concurrent run finished first, use its identical environment.
     mv -T "$staged" "$venv" 2>/dev/null || [[ -x $venv/bin/python ]] || exit
   fi
   printf '%s\n' "$venv"

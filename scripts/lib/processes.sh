@@ -1,20 +1,20 @@
 # shellcheck shell=bash
-# Sourced: start, find and end background processes by their ids, never by name. A process is remembered in
-# a file as "pid start-time", so that an id which the kernel gave to somebody else is never signalled.
+# Functions that start, find and stop background processes by ID, never by name. A PID file holds "pid start-time", so
+# that a process that has reused the ID is never signalled.
 
-# process_start_time PID: the kernel's start time of PID, empty when there is none.
+# process_start_time PID: prints the start time of the process, or nothing if it is not running.
 process_start_time() {
   local stat
   stat="$(cat "/proc/$1/stat" 2>/dev/null)" || return 0
-  # The command name may hold blanks and parentheses: count fields after the last ')'.
+  # The command name may contain spaces and parentheses, so count the fields after the last ')'.
   local -a rest
   read -r -a rest <<<"${stat##*) }"
-  # A zombie has ended.
+  # Treat a zombie as not running.
   [[ "${rest[0]}" == Z ]] || printf '%s\n' "${rest[19]}"
 }
 
-# spawn PIDFILE LOGFILE COMMAND...: starts COMMAND in a session of its own with no terminal and no
-# inherited lock, and remembers it in PIDFILE.
+# spawn PIDFILE LOGFILE COMMAND...: starts COMMAND in a new session, without a terminal or the caller's lock, and
+# records it in PIDFILE.
 spawn() {
   local pidfile="$1" log="$2" pid
   shift 2
@@ -23,14 +23,14 @@ spawn() {
   printf '%s %s\n' "$pid" "$(process_start_time "$pid")" >"$pidfile"
 }
 
-# wait_for_end PID: returns when the process PID has ended, however it ends; at once when there is none.
+# wait_for_end PID: waits until the process has exited. Returns at once if it is not running.
 wait_for_end() {
   local start
   start="$(process_start_time "$1")"
   while [[ -n "$start" && "$(process_start_time "$1")" == "$start" ]]; do sleep 0.3; done
 }
 
-# alive PIDFILE: true when the process that was remembered there still runs.
+# alive PIDFILE: succeeds if the recorded process is still running.
 alive() {
   local pid start
   [[ -s "$1" ]] || return 1
@@ -38,8 +38,8 @@ alive() {
   [[ -n "$start" && "$(process_start_time "$pid")" == "$start" ]]
 }
 
-# end_process PIDFILE [GRACE_SECONDS]: SIGTERM, GRACE_SECONDS (default 2), SIGKILL; returns when it has ended.
-# GRACE_SECONDS 0 kills at once.
+# end_process PIDFILE [GRACE_SECONDS]: sends SIGTERM, and SIGKILL after GRACE_SECONDS (default 2), and waits until the
+# process has exited. With 0, it sends SIGKILL at once.
 end_process() {
   local pidfile="$1" grace="${2:-2}" pid
   if alive "$pidfile"; then
@@ -75,8 +75,8 @@ port_used() {
     /proc/net/tcp /proc/net/tcp6 2>/dev/null
 }
 
-# free_port: a port that nobody uses, outside the range that the kernel gives to outgoing connections. Two callers
-# may still get the same one: whoever listens second fails and asks again.
+# free_port: prints an unused port below the kernel's ephemeral range. Two callers can still get the same port, so a
+# caller that fails to listen has to try again.
 free_port() {
   local port
   for _ in {1..200}; do

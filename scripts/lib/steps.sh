@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# Sourced: runs long work step by step. A step that fails does not stop the others; each is timed, and the table is in
-# $results/times at the end. Needs `set -o pipefail`.
+# Functions that run a long job in steps. A failed step does not stop the later ones. The time of each step is appended
+# to $results/times. The calling script must use `set -o pipefail`.
 
 results=$(mktemp -d)
 trap 'rm -rf "$results"' EXIT
-# 1 as soon as a step has failed: for who sources this.
+# This becomes 1 when a step fails. The calling script reads it.
 # shellcheck disable=SC2034
 status=0
 
@@ -12,7 +12,7 @@ status=0
 # that matches nothing. ctest hides the output of its tests, so cmake/stowage_targets.cmake passes the pattern on to it.
 export STOWAGE_FAIL_ON_OUTPUT='  SKIPPED ]|Running 0 tests|OK [(]skipped=|Ran 0 tests'
 
-# step NAME COMMAND...: its output is shown, and kept in $results/NAME.log.
+# step NAME COMMAND...: runs the command, shows its output, and saves it in $results/NAME.log.
 step() {
   local name=$1 begin=$SECONDS code=0 log=$results/${1// /-}.log
   shift

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# All lints, each with its time. Ends with 1 when any of them failed. `all.sh tidy` runs only clang-tidy, on all sources,
-# and `all.sh tidy-changed` on the changed ones.
+# Runs all linters, prints the time of each, and exits with 1 if any failed. `all.sh tidy` runs only clang-tidy on all
+# sources, and `all.sh tidy-changed` runs it on the changed ones.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit
 export CCACHE_BASEDIR=$PWD CCACHE_NOHASHDIR=1
@@ -38,7 +38,7 @@ planted_bugs() {
   tests/conformance/mutations.py --places && tests/unit/statefulgroup/mutations.py --places &&
     tests/unit/rebalancing/mutations.py --places && tests/plans/mutations.py --places
 }
-# clang_tidy.py makes its own batches, from the command that gcc has for each source.
+# Configure without unity batches, because clang_tidy.py forms its own from gcc's command for each source.
 tidy() {
   cmake --fresh --preset gcc -B "$build" -DSTOWAGE_BATCH=1 -DSTOWAGE_BUILD_BENCH=ON >/dev/null &&
     ninja -C "$build" stowage_commit >/dev/null && python3 scripts/lint/clang_tidy.py "$build" "$@"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# No file over 500 lines without a reason in long_files.txt ("path reason").
+# Fails if a file has more than 500 lines, unless long_files.txt has a line "path reason" for it.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 reasons=scripts/lint/long_files.txt

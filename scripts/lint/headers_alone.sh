@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Every header of lib/ and cmd/ compiles by itself: here those that no source includes before all else. For the others, to check
-# that source by itself is enough, which the nightly clang-tidy does. Through ccache, so unchanged ones cost nothing.
+# Checks that the headers of lib/ and cmd/ are self-contained. A header that is the first include of a source is
+# skipped, because the nightly clang-tidy checks each source separately. ccache makes the check fast for unchanged
+# headers.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-# Always the same place: ccache knows a compilation by its paths, too.
+# Use a fixed directory, because paths are part of ccache's keys.
 out=build/headers-alone
 mkdir -p "$out"
 export out
@@ -12,12 +13,12 @@ command -v ccache >/dev/null && compiler=(ccache g++)
 check() {
   local header=$1 object
   object=$out/$(tr / _ <<<"$header").o
-  # A one-line source next to nothing else: what the header needs, it must include.
+  # Compile a source that includes only this header.
   printf '#include "%s"\n' "${header#lib/}" >"$object.cc"
   "${@:2}" -std=c++20 -O0 -w -Ilib -I. -c "$object.cc" -o "$object" || { echo "does not compile alone: $header"; return 1; }
 }
 export -f check
-# The first include of each source.
+# Collect the first include of each source.
 proven=$(find lib cmd -name '*.cc' -exec awk 'FNR == 1 { seen = 0 } !seen && /^#include/ { seen = 1; print $2 }' {} + | tr -d '"')
 headers=$(find lib cmd -name '*.h' | sort | while IFS= read -r header; do
   grep -qxF "${header#lib/}" <<<"$proven" || echo "$header"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# ruff check and ruff format on the Python files that are not in python_older.txt, mypy on those of them outside tests.
-# Both are installed from PyPI into the project's cache, once for each state of python_requirements.txt.
-# With --format, it only formats these files in place.
+# Runs ruff check and ruff format on the Python files that are not in python_older.txt, and mypy on those of them that
+# are outside tests/. The tools are installed from PyPI into the project's cache whenever python_requirements.txt
+# changes. With --format, it only formats the files in place.
 set -euo pipefail
 shopt -s inherit_errexit
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -31,9 +31,9 @@ for file in "${files[@]}"; do
   if [[ $file != tests/* ]]; then typed+=("$file"); fi
 done
 if ((${#typed[@]})); then
-  # Each by itself: two scripts of one name are no package.
+  # Check each file separately, because mypy refuses two scripts with the same name in one run.
   for file in "${typed[@]}"; do
-    # Older modules that it imports have no types.
+    # Allow untyped calls, because the file may import older modules that have no type annotations.
     MYPYPATH=$(dirname "$file") "$tools/bin/python" -m mypy --strict --allow-untyped-calls --follow-imports=silent --ignore-missing-imports \
       --no-error-summary --cache-dir "$tools/cache" "$file" || status=1
   done

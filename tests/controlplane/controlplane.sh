@@ -14,9 +14,9 @@ source "$here/versions.sh"
 
 readonly WANTED_K8S="${K8S:-}"
 K8S="${K8S:-$(default_k8s)}"
-# Tests run in other folders.
+# Make the path absolute, because tests run in other directories.
 [[ -z "${KUBEBUILDER_ASSETS:-}" ]] || KUBEBUILDER_ASSETS="$(realpath -m "$KUBEBUILDER_ASSETS")"
-# etcd 3.4 refuses to run on arm64 without it.
+# etcd 3.4 refuses to run on arm64 without this variable.
 [[ "$(own_architecture)" != arm64 ]] || export ETCD_UNSUPPORTED_ARCH=arm64
 readonly ETCD_PACKAGE=go.etcd.io/etcd/server/v3
 readonly ALL=(etcd kube-apiserver kubectl kube-controller-manager kube-scheduler)
@@ -74,7 +74,7 @@ HELP
 
 bin_dir() { printf '%s/controlplane/%s/bin\n' "$(stowage_cache)" "$K8S"; }
 
-# binary_path NAME: the prebuilt one when KUBEBUILDER_ASSETS has it, else the cache's.
+# binary_path NAME: prints the program's path in KUBEBUILDER_ASSETS if it is there, or else in the cache.
 binary_path() {
   if [[ -n "${KUBEBUILDER_ASSETS:-}" && -x "$KUBEBUILDER_ASSETS/$1" ]]; then
     printf '%s\n' "$KUBEBUILDER_ASSETS/$1"
@@ -103,7 +103,7 @@ build_one() {
   build_go_binary "$module" "$package" "$(bin_dir)/$name" "$(version_ldflags)" "$hint"
 }
 
-# build NAME...: one builder at a time per cache folder; nothing at all when everything is there.
+# build NAME...: builds the programs that are missing. A lock allows one build at a time in each cache folder.
 build() {
   local name dir module
   local -a missing=()
@@ -148,7 +148,7 @@ command_provide() {
   printf 'export K8S=%q KUBEBUILDER_ASSETS=%q\n' "$K8S" "${KUBEBUILDER_ASSETS:-}"
 }
 
-# The versions that the programs report themselves.
+# Prints the versions that kube-apiserver and etcd report.
 command_describe() {
   local kubernetes etcd
   kubernetes="$("$(binary_path kube-apiserver)" --version)" || die "$(binary_path kube-apiserver) does not run on this machine"
@@ -177,15 +177,16 @@ start_etcd() {
 
 etcd_version() { "$(binary_path etcd)" --version | sed -n 's/^etcd Version: //p'; }
 
-# Streamed lists need the progress notifications of etcd 3.4.31 or 3.5.13 (k8s.io/apiserver, pkg/storage/feature); conda-forge has
-# 3.4.16. Beside an older etcd the API server would offer them and then fail, which delays the start of each client by seconds.
+# Streamed lists need the progress notifications of etcd 3.4.31 or 3.5.13 (k8s.io/apiserver, pkg/storage/feature), but
+# conda-forge has 3.4.16. With an older etcd, the API server would offer streamed lists and then fail them, which delays
+# the start of each client by seconds.
 etcd_reports_progress() {
   local major minor patch
   IFS=.- read -r major minor patch _ <<<"$(etcd_version)"
   ((major > 3 || minor > 5 || (minor == 5 && patch >= 13) || (minor == 4 && patch >= 31)))
 }
 
-# Writes the API server's arguments, one a line, so that a restart uses the very same ones.
+# Saves the API server's arguments, one per line, so that a restart uses the same ones.
 write_apiserver_args() {
   local dir="$1" pki="$1/pki" disabled="$2" policy="$3" advertise="$4"
   local -a address=(--bind-address=127.0.0.1 --advertise-address=127.0.0.1 --endpoint-reconciler-type=none)
@@ -214,14 +215,15 @@ spawn_apiserver() {
   spawn "$1/apiserver.pid" "$1/logs/kube-apiserver.log" "$(<"$1/apiserver.path")" "${arguments[@]}"
 }
 
-# SIGKILL can end a write to the audit log halfway. Readers take each line for an event, so the unfinished one goes.
+# SIGKILL can interrupt a write to the audit log. Readers parse each line as an event, so remove an incomplete last
+# line.
 kill_apiserver() {
   local log="$1/audit.log"
   end_process "$1/apiserver.pid" 0
   [[ ! -s "$log" || -z "$(tail -c 1 "$log")" ]] || truncate --size="-$(tail -n 1 "$log" | wc -c)" "$log"
 }
 
-# apiserver_ready DIR SECONDS: 0 ready, 1 ended or too slow.
+# apiserver_ready DIR SECONDS: waits until the API server is ready. Fails after SECONDS, or if it or etcd exits.
 apiserver_ready() {
   local dir="$1" port deadline
   port="$(<"$dir/apiserver.port")"
@@ -237,7 +239,7 @@ apiserver_ready() {
   return 1
 }
 
-# wait_created DIR ARGS...: until kubectl get ARGS finds it.
+# wait_created DIR ARGS...: waits until `kubectl get ARGS` succeeds.
 wait_created() {
   local dir="$1"
   shift
@@ -248,7 +250,7 @@ wait_created() {
   die "not created within 15 s: $*"
 }
 
-# Ends everything when the process OWNER ends. Runs in a session of its own.
+# Stops the control plane when the owner process exits. This runs in a separate session.
 watch_owner() {
   local dir="$1" owner="$2"
   wait_for_end "$owner"
@@ -290,7 +292,7 @@ command_start() {
   mkdir -p "$dir/logs"
   dir="$(cd "$dir" && pwd)"
   if alive "$dir/etcd.pid" || alive "$dir/apiserver.pid"; then die "a control plane already runs in $dir"; fi
-  # Without a controller-manager nobody makes service accounts, and that plugin would refuse every pod.
+  # Without kube-controller-manager, no service accounts are created, so this admission plugin would refuse every pod.
   [[ -n "$manager$accounts" ]] || disabled=ServiceAccount
   [[ -n "$taints" ]] || disabled+="${disabled:+,}TaintNodesByCondition"
   binary_path kubectl >"$dir/kubectl.path"
@@ -306,7 +308,7 @@ command_start() {
   pki_serving "$dir"
   for attempt in 1 2 3; do
     start_servers "$dir" "$disabled" "$policy" "$advertise" "${extra[@]}" && break
-    # A port that was free a moment ago may have been taken: once more with others.
+    # Another process may have taken one of the ports. In that case, try again with new ports.
     if ((attempt == 3)) || ! grep -qs 'address already in use' "$dir"/logs/*.log; then
       tail -n 15 "$dir/logs/etcd.log" "$dir/logs/kube-apiserver.log" >&2 || true
       die "the control plane did not become ready; logs are in $dir/logs"
@@ -322,7 +324,7 @@ command_start() {
 
 # --- the other components ------------------------------------------------------------------------
 
-# spawn_component DIR NAME ARGS...: on a free port, with an identity of its own; up when its /healthz port listens.
+# spawn_component DIR NAME ARGS...: starts the component with its own identity, and waits until it listens on its port.
 spawn_component() {
   local dir="$1" name="$2" port
   shift 2
@@ -385,7 +387,7 @@ stop_all() {
   keep_audit "$dir"
 }
 
-# What the two programs asked for, of whichever release, for tests/chart/rights_test.py.
+# Saves the audit entries of the scheduler and the operator of any Helm release, for tests/chart/rights_test.py.
 keep_audit() {
   [[ -n "${STOWAGE_AUDIT_KEEP:-}" && -s "$1/audit.log" ]] || return 0
   mkdir -p "$STOWAGE_AUDIT_KEEP"
@@ -416,7 +418,8 @@ command_identity() {
   printf '%s\n' "$file"
 }
 
-# own_identity PROGRAM DIR: its least-privilege role from manifests/, and its kubeconfig.
+# own_identity PROGRAM DIR: applies the program's least-privilege role from manifests/, and prints its kubeconfig's
+# path.
 own_identity() {
   local program="$1" dir
   dir="$(known_dir "$2")"

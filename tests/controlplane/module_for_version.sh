@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # usage: module_for_version.sh VERSION DIR
-# Writes into DIR the Go module that builds Kubernetes VERSION (like 1.35.4), unless it is there, and prints DIR.
-# k8s.io/kubernetes names its staging modules as v0.0.0; each is replaced by the release that belongs to VERSION.
+# Creates the Go module that builds Kubernetes VERSION (such as 1.35.4) in DIR, unless it exists, and prints DIR.
+# k8s.io/kubernetes requires its staging modules as v0.0.0, so each is replaced with the release that matches VERSION.
 set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# Sourced by controlplane.sh: the certificates and kubeconfigs of one test control plane, with the openssl command.
-# All keys are P-256. Everything lives in DIR/pki, readable by the owner only, and dies with the folder.
+# Functions with which controlplane.sh creates the certificates and kubeconfigs of a test control plane, using openssl.
+# All keys are P-256. They are stored in DIR/pki, which only its owner can read.
 
-# The serving certificate's names: what kube-apiserver is reached by here and from inside a cluster.
+# The names and addresses at which clients reach kube-apiserver, from this machine and from inside the cluster.
 readonly SERVING_NAMES='IP:127.0.0.1,IP:10.96.0.1,DNS:localhost,DNS:kubernetes,DNS:kubernetes.default,DNS:kubernetes.default.svc,DNS:kubernetes.default.svc.cluster.local'
 
-# pki_openssl LOG ARGS...: openssl, silent unless it fails.
+# pki_openssl ARGS...: runs openssl, and shows its output only if it fails.
 pki_openssl() {
   local out
   if ! out="$(openssl "$@" 2>&1)"; then
@@ -14,7 +14,7 @@ pki_openssl() {
   fi
 }
 
-# pki_create DIR: the CA and the service-account signing key.
+# pki_create DIR: creates the CA and the signing key for service account tokens.
 pki_create() {
   local pki="$1/pki"
   mkdir -p "$pki"
@@ -26,14 +26,15 @@ pki_create() {
   pki_openssl pkey -in "$pki/service-account.key" -pubout -out "$pki/service-account.pub"
 }
 
-# pki_issue DIR FILE_STEM SUBJECT EXTENSIONS: a key and a certificate of the CA, each put in place atomically.
+# pki_issue DIR FILE_STEM SUBJECT EXTENSIONS: creates a key and a certificate that the CA signs. Each file is replaced
+# atomically.
 pki_issue() {
   local pki="$1/pki" stem="$2" subject="$3" extensions="$4"
   local tmp="$pki/.$stem.$$"
   pki_openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "$subject" \
     -keyout "$tmp.key" -out "$tmp.csr"
   printf '%s\n' "$extensions" >"$tmp.ext"
-  # A random serial: two certificates of one name must differ for whoever compares them.
+  # The serial number is random, so that tests can distinguish two certificates with the same subject.
   pki_openssl x509 -req -in "$tmp.csr" -CA "$pki/ca.crt" -CAkey "$pki/ca.key" -days 30 \
     -set_serial "0x$(openssl rand -hex 12)" -extfile "$tmp.ext" -out "$tmp.crt"
   mv -f "$tmp.key" "$pki/$stem.key"
@@ -41,7 +42,8 @@ pki_issue() {
   rm -f "$tmp.csr" "$tmp.ext"
 }
 
-# pki_serving DIR: kube-apiserver's serving certificate (a new one each time), also for the address in DIR/advertise-address.
+# pki_serving DIR: issues a new serving certificate for kube-apiserver. It also covers the address in
+# DIR/advertise-address.
 pki_serving() {
   local advertise=''
   [[ ! -s "$1/advertise-address" ]] || advertise=",IP:$(<"$1/advertise-address")"
@@ -49,7 +51,7 @@ pki_serving() {
     "subjectAltName=$SERVING_NAMES$advertise"$'\nextendedKeyUsage=serverAuth\nkeyUsage=critical,digitalSignature'
 }
 
-# pki_client_kubeconfig DIR FILE USER [GROUP...]: a kubeconfig with an embedded client certificate.
+# pki_client_kubeconfig DIR FILE USER [GROUP...]: writes a kubeconfig with an embedded client certificate.
 pki_client_kubeconfig() {
   local dir="$1" file="$2" user="$3" subject='' group stem
   shift 3

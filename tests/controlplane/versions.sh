@@ -1,9 +1,10 @@
 # shellcheck shell=bash
-# Sourced after scripts/lib/common.sh: which Kubernetes version tests build, and the Go module that builds it.
+# Defines the Kubernetes versions that tests use, and the Go modules that build them. Source scripts/lib/common.sh
+# first.
 
 versions_dir="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 
-# The version that go.mod names: the one without K8S=...
+# Prints the version in go.mod, which applies unless K8S is set.
 default_k8s() { sed -nE 's#^\tk8s\.io/kubernetes v([0-9.]+)$#\1#p' "$versions_dir/go.mod"; }
 
 # The oldest version that Stowage supports.
@@ -20,7 +21,8 @@ require_go_for() {
   fi
 }
 
-# k8s_module VERSION: the folder of its Go module: this one for the default version, else a generated one in the cache.
+# k8s_module VERSION: prints the folder of the Go module that builds VERSION. That is this folder for the default
+# version, and a generated one in the cache for any other.
 k8s_module() {
   [[ "$1" =~ ^1\.[0-9]+\.[0-9]+(-rc\.[0-9]+)?$ ]] || die "K8S=$1 is not a version like $(default_k8s)"
   if [[ "$1" == "$(default_k8s)" ]]; then

@@ -27,7 +27,7 @@ HELP
 out="$(cd "$here/../.." && pwd)/build/e2e"
 image="${E2E_IMAGE:-$here/../../build/image/stowage-$(<"$here/../../VERSION").oci.tar}"
 released="$here/../tools/released.sh"
-# what is called: the Debian package that has it
+# Each entry is PROGRAM:PACKAGE, with the Debian package that provides the program.
 readonly TOOLS=(containerd:containerd ctr:containerd runc:runc iptables:iptables ip:iproute2 unshare:util-linux setpriv:util-linux)
 
 missing_packages() {
@@ -38,13 +38,13 @@ missing_packages() {
   [[ -x /usr/lib/cni/ptp || -x /opt/cni/bin/ptp ]] || echo containernetworking-plugins
 }
 
-# Named reasons, the first that applies. A package is no reason as long as it can be installed.
+# Installs missing packages, and fails with the first reason why this machine cannot run a node.
 check() {
   local missing reason
   [[ $(id -u) -eq 0 ]] || die "a real node needs root: its kubelet mounts, makes control groups and network devices"
   reason="$(unshare --net --mount --pid --fork --mount-proc true 2>&1)" || die "no namespaces of our own here: $reason"
   missing="$(missing_packages)"
-  # Word splitting is meant: one package a line.
+  # $missing is unquoted on purpose, because it has one package per line.
   # shellcheck disable=SC2086
   if [[ -n "$missing" ]]; then
     command -v apt-get >/dev/null || die "missing, and no apt-get to install it with: ${missing//$'\n'/ }"
@@ -56,7 +56,7 @@ check() {
   [[ -z "$missing" ]] || die "installed, and still without programs that are needed: ${missing//$'\n'/ }"
   reason="$(unshare --net iptables -t nat -L -n 2>&1)" || die "no nat table of iptables, which kube-proxy needs: $reason"
   [[ -n "$(cgroup_roots)" ]] || die "no control groups in /proc/mounts"
-  # What every run begins with. Words of mount are the kernel's.
+  # Try the first steps of every run: creating a control group and mounting an overlay.
   local probe="stowage-e2e-check.$$"
   reason="$(
     {
@@ -67,21 +67,21 @@ check() {
   )" || die "no control groups or overlays of our own here: $reason"
 }
 
-# The hierarchies of version 1, and the one of version 2.
+# Prints the mount points of all cgroup v1 and v2 hierarchies.
 cgroup_roots() { awk '$3 ~ /^cgroup2?$/ { print $2 }' /proc/mounts; }
 
 make_cgroup() {
   local root controller
   local -a controllers
   for root in $(cgroup_roots); do
-    # Version 2 gives a child the controllers that its parent says.
+    # In cgroup v2, a child gets only the controllers that its parent enables for it.
     controllers=()
     if [[ -e "$root/cgroup.controllers" ]]; then read -ra controllers <"$root/cgroup.controllers"; fi
     for controller in "${controllers[@]}"; do
       echo "+$controller" >"$root/cgroup.subtree_control"
     done
     mkdir "$root/$1"
-    # Version 1's cpuset takes no process before it has CPUs and memory: its parent's.
+    # A cgroup v1 cpuset accepts no process until it has CPUs and memory nodes, so copy those of its parent.
     if [[ -e "$root/cpuset.mems" && -e "$root/tasks" ]]; then
       cat "$root/cpuset.cpus" >"$root/$1/cpuset.cpus"
       cat "$root/cpuset.mems" >"$root/$1/cpuset.mems"
@@ -89,7 +89,7 @@ make_cgroup() {
   done
 }
 
-# Takes away what a run left: its control group and its folder. Its processes, mounts and devices went with the namespaces.
+# Removes the control group and the folder of a run. Its processes, mounts and devices have ended with its namespaces.
 sweep() {
   local folder="$1" root left
   for _ in {1..200}; do
@@ -100,13 +100,13 @@ sweep() {
     done
     rm -rf "$folder" 2>/dev/null || left+=" $folder"
     [[ -n "$left" ]] || return 0
-    sleep 0.1 # the kernel takes a moment to end all processes
+    sleep 0.1 # The kernel needs a moment to end all processes.
   done
   die "could not be taken away:$left"
 }
 
-# Process 1 of the namespaces, and so who reaps orphans. A fresh /run hides the sockets of the machine's own containerd, and
-# what is written below /var goes to our folder.
+# Runs as PID 1 of the new namespaces, where it reaps orphans. An empty /run hides the sockets of the host's containerd,
+# and an overlay redirects writes below /var to the run's folder.
 inside() {
   mount --make-rshared /
   mount -t tmpfs -o mode=755 tmpfs /run
@@ -134,8 +134,8 @@ run() {
   [[ -s "$image" || -n "${E2E_REGISTRY:-}" ]] || die "there is no image at $image: make image"
   folder="$(mktemp -d "/tmp/stowage-e2e.XXXXXX")"
   make_cgroup "$(basename "$folder")"
-  # Also after a SIGKILL of this script: then the runner below ends with it, the namespaces' process 1 with that one, and
-  # everything else with process 1.
+  # This watcher cleans up even if the script gets SIGKILL. In that case --pdeathsig kills unshare, --kill-child kills
+  # PID 1 of the namespaces, and the kernel kills all other processes in them.
   setsid bash "$here/e2e.sh" sweep-after $$ "$folder" </dev/null >/dev/null 2>&1 &
   E2E_FOLDER="$folder" E2E_CGROUP="/$(basename "$folder")" E2E_APP="$out/app" E2E_DNS="$out/coredns" \
     E2E_IMAGE="$image" setpriv --pdeathsig KILL \
@@ -159,7 +159,7 @@ case "${1:-help}" in
     ;;
   phase)
     case "${2:?a phase}" in
-      killed) "$here/killed_test.py" ;; # runs nodes itself
+      killed) "$here/killed_test.py" ;; # This test starts its own nodes.
       upgrade) E2E_EARLIER="$("$released" image)" && export E2E_EARLIER && run "$here/upgrade_test.py" ;;
       *) run "$here/$2_test.py" ;;
     esac

@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
-# Prometheus and promtool for the tests of metrics, rules and dashboards.
-#   tests/monitoring/tools.sh promtool|prometheus    prints the path of one
-# Those in the PATH are taken; else Debian's package is unpacked into ~/.cache/stowage. It is not
-# installed, because that would need root and start a service.
+# usage: tools.sh promtool|prometheus
+# Prints the path of the program, for the tests of metrics, rules and dashboards. If it is not in PATH, Debian's package
+# is unpacked into ~/.cache/stowage. Installing the package would need root and start a service.
 set -euo pipefail
 shopt -s inherit_errexit
 
@@ -21,7 +20,7 @@ if [[ ! -x $cache/bin/$name ]]; then
     cat "$work/apt.log" >&2
     die "$name is not there and Debian's package prometheus cannot be had: install it, or run apt-get update first"
   fi
-  # Of two that unpack at the same time the first wins, with the same files.
+  # If a concurrent run finished first, use its identical files.
   mv -T "$work/root/usr/bin" "$cache/bin" 2>/dev/null || [[ -x $cache/bin/$name ]]
 fi
 printf '%s\n' "$cache/bin/$name"

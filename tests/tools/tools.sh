@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Provides helm and other programs for tests, simulates kubelets, and fetches definitions of others. See --help.
+# Provides helm and other programs for tests, simulates kubelets, and fetches third-party CRDs. See --help.
 set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
@@ -28,7 +28,7 @@ KUBECONFIG is the administrator's, of controlplane.sh. The cache is STOWAGE_CACH
 HELP
 }
 
-# module_of NAME: its Go module, version, package and build tags.
+# module_of NAME: prints the tool's Go module, version, package and build tags.
 module_of() {
   case "$1" in
     helm) printf 'helm.sh/helm/v3 3.22.0 cmd/helm\n' ;;
@@ -37,17 +37,18 @@ module_of() {
     kube-score) printf 'github.com/zegl/kube-score 1.20.0 cmd/kube-score\n' ;;
     actionlint) printf 'github.com/rhysd/actionlint 1.7.12 cmd/actionlint\n' ;;
     krew) printf 'sigs.k8s.io/krew 0.4.3 cmd/krew\n' ;;
-    # Without its pages, and without what finds targets in clouds.
+    # This build has neither the web UI nor service discovery for clouds.
     prometheus3) printf 'github.com/prometheus/prometheus 0.315.0 cmd/prometheus remove_all_sd\n' ;;
     descheduler) printf 'sigs.k8s.io/descheduler 0.36.0 cmd/descheduler\n' ;;
-    # With the provider that creates Node objects instead of machines.
+    # This build uses the KWOK provider, which creates Node objects instead of machines.
     karpenter) printf 'sigs.k8s.io/karpenter 1.14.1 kwok\n' ;;
     kueue) printf 'sigs.k8s.io/kueue 0.17.8 cmd/kueue\n' ;;
     *) die "no such tool: $1 (see --help)" ;;
   esac
 }
 
-# describe NAME: sets module, version, package and tags, and where the binary of that version or of conda-forge belongs.
+# describe NAME: sets module, version, package and tags. Also sets `pinned` and `from_conda` to the cache paths of the
+# pinned version and of conda-forge's build.
 describe() {
   local row
   row="$(module_of "$1")"
@@ -64,7 +65,8 @@ module_folder() {
   printf '%s/%s@v%s\n' "$(go env GOMODCACHE)" "$module" "$version"
 }
 
-# In the module's own folder: go install refuses one that replaces a dependency, as helm-unittest does.
+# Builds in the module's own folder, because go install refuses a module with a replace directive, such as
+# helm-unittest.
 compile() {
   local folder
   local -a flags=(-mod=readonly -tags "$tags")
@@ -88,7 +90,7 @@ build() {
   done
 }
 
-# The definitions of ServiceMonitor and others as their makers publish them, by the Go proxy.
+# The official CRDs of ServiceMonitor and related kinds come from this module, through the Go module proxy.
 readonly PROMETHEUS_OPERATOR=github.com/prometheus-operator/prometheus-operator@v0.85.0
 
 monitor_definitions() {
