@@ -19,7 +19,7 @@
   resources: [events]
   verbs: [create, patch]
 {{- if $rbac.preemption }}
-# Preemption: deletes victims by UID and respects PodDisruptionBudgets.
+# Preemption deletes victims by UID and respects PodDisruptionBudgets.
 - apiGroups: [""]
   resources: [pods]
   verbs: [delete]
@@ -101,7 +101,7 @@
   verbs: [list]
 {{- end }}
 {{- if $rbac.volumes }}
-# Pods with persistent volumes.
+# These rules are for scheduling pods with persistent volumes.
 - apiGroups: [""]
   resources: [persistentvolumeclaims, persistentvolumes]
   verbs: [list, watch, patch]
@@ -110,7 +110,7 @@
   verbs: [list, watch]
 {{- end }}
 {{- if .root.Values.scheduler.podGroups.enabled }}
-# Gangs. Volcano's PodGroup has no status subresource.
+# These rules are for gang scheduling. Volcano's PodGroup has no status subresource.
 - apiGroups: [scheduling.k8s.io, scheduling.x-k8s.io, scheduling.volcano.sh]
   resources: [podgroups]
   verbs: [list, watch]
@@ -120,7 +120,7 @@
 - apiGroups: [scheduling.volcano.sh]
   resources: [podgroups]
   verbs: [patch]
-# Whether the later pods of a gang will be admitted, and which pods of a Job will never come.
+# Quotas show whether a gang's remaining pods will be admitted, and Jobs show which pods will never be created.
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list, watch]
@@ -129,13 +129,14 @@
   verbs: [list, watch]
 {{- end }}
 {{- if or $rbac.devices .root.Values.scheduler.resourceClaims.enabled }}
-# Which devices exist, and which are in use.
+# The scheduler reads which devices exist and which are in use.
 - apiGroups: [resource.k8s.io]
   resources: [deviceclasses, resourceslices, devicetaintrules, resourceclaims]
   verbs: [list, watch]
 {{- end }}
 {{- if .root.Values.scheduler.resourceClaims.enabled }}
-# Pods with resource claims. The scheduler creates and deletes only the claims of extended resources.
+# These rules are for allocating resource claims. The scheduler creates and deletes only the claims of extended
+# resources.
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims]
   verbs: [get, patch, update, create, delete]
@@ -144,7 +145,7 @@
   verbs: [patch, update]
 {{- end }}
 {{- if ne $rbac.defaultSpreading "off" }}
-# Services show which pods are replicas, and templates show how much room a stopped pod needs.
+# Services show which pods are replicas, and pod templates show how much capacity a stopped pod needs.
 - apiGroups: [""]
   resources: [services, replicationcontrollers]
   verbs: [list, watch]
@@ -212,7 +213,7 @@
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get]
-# Finds out whether all quotas take the next pod of a member.
+# Finds out whether the quotas would admit a member's next pod.
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list]
@@ -229,7 +230,7 @@
 - apiGroups: [""]
   resources: [persistentvolumes]
   verbs: [get]
-# Finds out whether the claim of a new template is bound before a pod uses it.
+# Finds out whether the claim of a new template can be bound before a pod uses it.
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]

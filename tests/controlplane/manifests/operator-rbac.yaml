@@ -24,7 +24,7 @@ rules:
 - apiGroups: [""]
   resources: [persistentvolumes]
   verbs: [get]
-# Finds out whether the claim of a new template is bound before a pod uses it.
+# Finds out whether the claim of a new template can be bound before a pod uses it.
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]
@@ -63,7 +63,7 @@ rules:
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get]
-# Finds out whether all quotas take the next pod of a member.
+# Finds out whether the quotas would admit a member's next pod.
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list]

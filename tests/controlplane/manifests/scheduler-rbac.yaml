@@ -32,21 +32,21 @@ rules:
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]
-# Preemption: deletes victims by UID and respects PodDisruptionBudgets.
+# Preemption deletes victims by UID and respects PodDisruptionBudgets.
 - apiGroups: [""]
   resources: [pods]
   verbs: [delete]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [list, watch]
-# Pods with persistent volumes.
+# These rules are for scheduling pods with persistent volumes.
 - apiGroups: [""]
   resources: [persistentvolumeclaims, persistentvolumes]
   verbs: [list, watch, patch]
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses, csinodes, csidrivers, csistoragecapacities, volumeattachments]
   verbs: [list, watch]
-# Gangs. Volcano's PodGroup has no status subresource.
+# These rules are for gang scheduling. Volcano's PodGroup has no status subresource.
 - apiGroups: [scheduling.k8s.io, scheduling.x-k8s.io, scheduling.volcano.sh]
   resources: [podgroups]
   verbs: [list, watch]
@@ -56,25 +56,26 @@ rules:
 - apiGroups: [scheduling.volcano.sh]
   resources: [podgroups]
   verbs: [patch]
-# Whether the later pods of a gang will be admitted, and which pods of a Job will never come.
+# Quotas show whether a gang's remaining pods will be admitted, and Jobs show which pods will never be created.
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list, watch]
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [list, watch]
-# Which devices exist, and which are in use.
+# The scheduler reads which devices exist and which are in use.
 - apiGroups: [resource.k8s.io]
   resources: [deviceclasses, resourceslices, devicetaintrules, resourceclaims]
   verbs: [list, watch]
-# Pods with resource claims. The scheduler creates and deletes only the claims of extended resources.
+# These rules are for allocating resource claims. The scheduler creates and deletes only the claims of extended
+# resources.
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims]
   verbs: [get, patch, update, create, delete]
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims/status, resourceclaims/binding]
   verbs: [patch, update]
-# Services show which pods are replicas, and templates show how much room a stopped pod needs.
+# Services show which pods are replicas, and pod templates show how much capacity a stopped pod needs.
 - apiGroups: [""]
   resources: [services, replicationcontrollers]
   verbs: [list, watch]
