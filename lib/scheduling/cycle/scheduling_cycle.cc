@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "scheduling/cycle/before_attempt.h"
+#include "scheduling/cycle/new_group_nodes.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 #include "scheduling/state/nominations.h"
 
@@ -101,6 +102,7 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
 
   const DecisionOutcome& outcome = decision.outcome;
   if (const auto* selected = std::get_if<SelectedNode>(&outcome)) {
+    if (waitsForMoreNodes(context_, entry, *context_.cache.nodeAt(selected->node).node)) return;
     // Reserve; then PreBind, Bind and PostBind, while other pods are decided.
     binding_.start(entry, selected->node, attempt.record);
   } else if (const auto* victims = std::get_if<Preempt>(&outcome)) {

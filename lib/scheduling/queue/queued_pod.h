@@ -84,6 +84,8 @@ struct QueuedPod {
   bool moved_by_flush = false;            // the present attempt has no reason but the timeout
   // The pod's condition has reported that its namespace is being throttled.
   bool told_of_share = false;
+  // The pod has had its one wait for the new nodes of its group (cycle/new_group_nodes.h).
+  bool waited_for_nodes = false;
   // A binding plugin failed on these nodes, so other nodes are preferred.
   std::vector<base::Symbol> failed_nodes;
   base::Symbol yielded_to;  // the other scheduler that last took the capacity chosen for it

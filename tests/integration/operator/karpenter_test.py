@@ -18,6 +18,7 @@ from harness.api import MERGE
 from harness.commands import run, wait_for
 from harness.control_plane import ROOT, ControlPlane
 from harness.scenario import KUBE_SCHEDULER, STOWAGE, ZONE
+from harness.webhook import free_port
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
 COPIES = int(sys.argv.pop(1)) if len(sys.argv) > 1 else 1
@@ -53,7 +54,11 @@ def pod_template(name: str, scheduler: str) -> dict:
     container = {"name": "main", "image": "example.test/db:1", "resources": {"requests": {"cpu": "1500m"}}}
     return {
         "metadata": {"labels": {"app": name}},
-        "spec": {"schedulerName": scheduler, "nodeSelector": {"karpenter.sh/nodepool": name}, "containers": [container]},
+        "spec": {
+            "schedulerName": scheduler,
+            "nodeSelector": {"karpenter.sh/nodepool": name},
+            "containers": [container],
+        },
     }
 
 
@@ -111,6 +116,7 @@ class BesideKarpenter(unittest.TestCase):
             "karpenter",
             *("env", f"KUBECONFIG={plane.kubeconfig}", run(TOOLS, "path", "karpenter"), "--disable-leader-election"),
             *("--disable-cluster-state-observability", "--instance-types-file-path", plane.folder / "types.json"),
+            *(f"--metrics-port={free_port()}", f"--health-probe-port={free_port()}"),
         )
 
     def start(self, name: str, *words: object) -> None:
@@ -177,18 +183,20 @@ class BesideKarpenter(unittest.TestCase):
                 for shard in range(shards)
             ]
             zones = [[zone_of[node] for node in shard] for shard in by_shard]
-            print(f"{stage}, {name}: {len(set(members))} nodes, zones {' '.join(map(''.join, zones))}", flush=True)
+            launched = sum(node["metadata"]["labels"]["karpenter.sh/nodepool"] == name for node in nodes)
+            layout = " ".join(map("".join, zones))
+            print(f"{stage}, {name}: on {len(set(members))} of {launched} nodes, in the zones {layout}", flush=True)
             if name.startswith(CONTROL):
                 continue
             with self.subTest(stage, group=name):
                 self.assertEqual(len(set(members)), len(members))
-                if replicas > 2 or name.startswith("required"):
+                if replicas > 2 or not name.startswith("default"):
                     self.assertEqual(fatal_domains(zones), set())
                 else:
                     self.check_pairs(name, zones)
 
     def check_pairs(self, name: str, zones: list[list[str]]) -> None:
-        """The nodes are spread like those of the control. But a pod with soft rules takes the first node that is ready,
+        """The nodes are spread like those of the control. But kube-scheduler gives a pod the first node that is ready,
         so a pair can share a zone, in the control too. The group must then say so.
         """
         self.assertEqual(sorted(zone for pair in zones for zone in pair), list("aabbcc"))
