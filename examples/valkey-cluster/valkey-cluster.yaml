@@ -17,6 +17,7 @@ data:
     ask() { timeout 5 valkey-cli -e -h "$@" | tr -d '\r'; }
     has() { grep -qE "^($1)" <<< "$(ask "$POD_IP" info replication; ask "$POD_IP" cluster info)"; }
     has_slots() { [[ $(ask "$1" cluster nodes | grep myself) == *connected\ [0-9]* ]]; }
+    addresses() { getent ahosts "$1" | cut -d' ' -f1 | sort -u; }
     # ids ADDRESS TEXT prints the ids of the nodes whose line in that member's CLUSTER NODES contains the text.
     ids() { ask "$1" cluster nodes | sed -n "/$2/s/ .*//p"; }
     # forget ADDRESS TEXT [ID-TO-KEEP] removes these nodes from the cluster.
@@ -61,7 +62,16 @@ data:
       elif [[ $slots || $nodes == *" $id "* ]]; then echo "primary $epoch"
       else echo none; fi
     }
+    # A member that had no pod when its shard was removed still has slots or a primary that the cluster has forgotten.
+    reset_if_forgotten() {
+      read -r id _ _ primary_id _ _ _ _ slots <<< "$(ask "$POD_IP" cluster nodes | grep myself)"
+      [[ $slots || ${primary_id:--} != - ]] || return 0
+      known=$(ids "${STOWAGE_OTHER_SHARD_IPS%% *}" "^\($id\|$primary_id\)")
+      # A primary refuses this command while it has keys.
+      [[ $known ]] || ask "$POD_IP" cluster reset hard
+    }
     join() {
+      [[ $STOWAGE_NEW_SHARD != true || ! $STOWAGE_OTHER_SHARD_IPS ]] || reset_if_forgotten
       role=$(role) primary=$STOWAGE_LEADER_IP
       if [[ $role == none && ! $primary ]] && ((STOWAGE_SHARD >= STOWAGE_DESIRED_SHARDS)); then return; fi
       [[ $role != none || $STOWAGE_SHARD == 0 || $STOWAGE_OTHER_SHARD_IPS ]] || fail "waiting for another shard"
@@ -117,10 +127,12 @@ data:
         [[ ! $owner ]] || fail "the shard still has slots"
       done
       # A replica that has not heard of this yet would meet the members again after their reset.
-      members=$(getent ahosts "$STOWAGE_GROUP_HOST" | cut -d' ' -f1 | sort -u)
-      for ip in $members; do [[ " $POD_IP $STOWAGE_PEER_IPS " == *" $ip "* ]] || forget "$ip" "\.$domain"; done
+      # The addresses are looked up now, because a pod may have been recreated since this hook began.
+      members=$(addresses "$STOWAGE_GROUP_HOST")
+      ours=$(addresses "$domain")
+      for ip in $members; do grep -qxF "$ip" <<< "$ours" || forget "$ip" "\.$domain"; done
       # The volumes may be used again. A primary refuses this command while it has keys.
-      for ip in $POD_IP $STOWAGE_PEER_IPS; do ask "$ip" cluster reset hard; done
+      for ip in $ours; do ask "$ip" cluster reset hard; done
     }
     "$1"
 ---

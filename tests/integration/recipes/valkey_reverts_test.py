@@ -114,6 +114,18 @@ class CurrentAgent(unittest.TestCase):
             },
         )
 
+    def test_a_shard_returns_with_a_member_that_had_no_pod_during_its_removal(self) -> None:
+        def remove_and_add() -> None:
+            nodes = self.cluster.nodes(self.group.pool)
+            self.cluster.kubectl("cordon", *nodes)
+            self.cluster.kubectl("delete", "pod", "-n", self.group.namespace, self.members(3)[1]["metadata"]["name"])
+            self.group.set_shards(3)
+            self.cluster.kubectl("uncordon", *nodes)
+            self.group.set_shards(4)
+
+        self.group.set_shards(4)
+        self.assertEqual(self.under_writes("a removal without the replica", remove_and_add), [])
+
     def test_a_drain_of_the_primary_fails_no_more_writes_during_a_removal(self) -> None:
         def drain() -> None:
             node = self.members(3)[0]["spec"]["nodeName"]
