@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Everything, also what CI has no time for, each part with its time. It takes many hours on two cores. See --help.
+# Runs all checks, including those that CI has no time for, and times each part. It takes many hours on two cores. See --help.
 # shellcheck disable=SC2317  # Most functions are called through step.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
@@ -11,7 +11,7 @@ source scripts/lib/steps.sh
 source tests/controlplane/versions.sh
 readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-$(oldest_k8s)}
-# Those whose kube-scheduler Stowage decides as.
+# Stowage makes the same decisions as the kube-scheduler of these versions.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3 1.38.0-rc.0}"
 readonly SYSTEMS='etcd valkey postgresql zookeeper'
 readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults restores soak shared nodes warm placement plans rebalance rebalance-tsan webhook life gangs claims kueue snapshot report demo install image trivy e2e twice package arm64 publish site scenarios older)
@@ -37,7 +37,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   recipes  etcd, Valkey, PostgreSQL and ZooKeeper: 20 restarts, 5 rounds of drains and scaling, beside StatefulSets
   faults   the same four in 45 unplanned faults, by a random seed, and in ten network partitions;
            a lost node and a lost volume beside StatefulSets
-  restores  the same four: backups, restores and clones; the upgrade from the last release; switchovers
+  restores  the same four: backups, restores and clones; the upgrade from the last release; switchovers; reverted edits
   flood    what happens to leases without the chart's FlowSchemas
   prometheus3  every expression of dashboards and alerts, answered by a Prometheus 3
   soak     two schedulers beside each other for two minutes
@@ -66,7 +66,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
 HELP
 }
 
-# Each story by itself, two at a time: none takes anything from another.
+# Each story runs in its own process, two at a time.
 deep_model() {
   local program=$BUILD/tests/unit/statefulgroup/stowage_statefulgroup_test stories
   stories=$("$program" --gtest_list_tests --gtest_filter='ReconcilerModel*' | sed -n 's/^  //p')
@@ -74,7 +74,7 @@ deep_model() {
   STOWAGE_MODEL_DEPTH=2 xargs -P 2 -I '{}' "$program" --gtest_filter='ReconcilerModel.{}' <<<"$stories"
 }
 
-# One that fails is made smaller and printed, with what brings it back.
+# rapidcheck shrinks a failing life, and prints how to reproduce it.
 many_lives() {
   RC_PARAMS=max_success=5000 "$BUILD/tests/unit/statefulgroup/stowage_statefulgroup_test" --gtest_filter='ReconcilerLives*'
 }
@@ -134,6 +134,7 @@ restores() {
   for test in etcd valkey postgresql zookeeper; do
     step "restores-$test" env STOWAGE_RECIPES="$test" "tests/integration/recipes/${test}_test.py" "$BUILD"
   done
+  step restores-valkey-reverts tests/integration/recipes/valkey_reverts_test.py "$BUILD"
   step restores-postgresql-dumps tests/integration/recipes/postgresql_dump_test.py
 }
 
@@ -204,6 +205,7 @@ part() {
           STOWAGE_RECIPES_COMPARE=1 STOWAGE_RECIPES_SEED="$RANDOM" tests/integration/recipes/recipes_test.py "$BUILD"
       done
       step "$1-spreading" tests/integration/operator/spreading_test.py "$BUILD"
+      step "$1-karpenter" tests/integration/operator/karpenter_test.py "$BUILD"
       step "$1-removed-shard" tests/integration/recipes/removed_shard_test.py "$BUILD"
       step "$1-migration" tests/integration/recipes/migration_test.py "$BUILD"
       step "$1-valkey-cluster" tests/integration/recipes/valkey_cluster_test.py "$BUILD" ;;

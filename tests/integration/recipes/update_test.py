@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Groups start with the operator and the agents of the last release. The operator of BUILD must take them over without
-a restart. They then take the recipes of examples/ by an ordinary update while clients write.
+a restart. They then take the recipes of examples/ by an ordinary update while clients write. A rollback of the operator
+must not restart them either.
 
 tests/integration/recipes/update_test.py BUILD
 
@@ -9,6 +10,7 @@ faults_test.py lists the variables.
 
 import contextlib
 import filecmp
+import json
 import pathlib
 import subprocess
 import sys
@@ -29,6 +31,30 @@ def use_released_image(objects: list[Object]) -> None:
     for container in objects[-1]["spec"]["template"]["spec"].get("initContainers", []):
         if container["image"].startswith("stowage:"):
             container["image"] = RELEASED_IMAGE
+
+
+def state_of(group: Group) -> dict[str, object]:
+    """Returns what a change of the operator must keep: the containers, the revisions, and the pods of each Service."""
+    cluster, namespace = group.cluster, group.namespace
+    services = cluster.get(f"/api/v1/namespaces/{namespace}/services")["items"]
+    revisions = cluster.get(f"/apis/apps/v1/namespaces/{namespace}/controllerrevisions")["items"]
+    return {
+        "containers": {
+            pod["metadata"]["uid"]: [container["restartCount"] for container in pod["status"]["containerStatuses"]]
+            for pod in group.pods()
+        },
+        "revisions": {revision["metadata"]["name"] for revision in revisions},
+        "endpoints": {
+            service["metadata"]["uid"]: sorted(cluster.endpoints(namespace, service["spec"]["selector"]))
+            for service in services
+        },
+    }
+
+
+def await_reconcile(group: Group, history_limit: int) -> None:
+    """A new generation shows when the running operator has reconciled the group."""
+    group.kubectl("patch", "--type=merge", "-p", json.dumps({"spec": {"revisionHistoryLimit": history_limit}}))
+    group.await_rest()
 
 
 class Update(unittest.TestCase):
@@ -59,18 +85,21 @@ class Update(unittest.TestCase):
         images = manifests.images(SYSTEMS, BUILD, cluster.folder, [recipes])
         start_nodes(groups, images | {RELEASED_IMAGE: manifests.agents(released_build)})
         side_by_side(groups, Group.create)
-        uids = {group: group.uids() for group in groups}
+        states = {group: state_of(group) for group in groups}
         cluster.kill_operator()
         cluster.kubectl("apply", "--server-side", "-f", ROOT / CRD)
         cluster.start_operator()
-        side_by_side(groups, lambda group: self.update(group, uids[group]))
+        side_by_side(groups, lambda group: self.update(group, states[group]))
+        states = {group: state_of(group) for group in groups}
+        cluster.kill_operator()
+        cluster.start_operator(RELEASED_IMAGE, build=released_build)
+        side_by_side(groups, lambda group: await_reconcile(group, 20))
+        self.assertEqual({group: state_of(group) for group in groups}, states)
 
-    def update(self, released: Group, uids: set[str]) -> None:
+    def update(self, released: Group, state: dict[str, object]) -> None:
         with clients_of(released) as writers:
-            # A new generation shows when the new operator has reconciled the group.
-            released.kubectl("patch", "--type=merge", "-p", '{"spec": {"revisionHistoryLimit": 9}}')
-            released.await_rest()
-            self.assertEqual(released.uids(), uids, "the new operator has restarted a member")
+            await_reconcile(released, 9)
+            self.assertEqual(state_of(released), state)
             group = Group(released.cluster, released.system)
             group.apply()
             pause = writers[0].longest_pause()
