@@ -1,5 +1,6 @@
-// What no load on a machine excuses: a shard below its floor by the operator's hand, an
-// acknowledged write that is lost. Not thread safe.
+// Reports violated guarantees, such as a shard that the operator took below its minimum, or a lost
+// write that had been acknowledged. A busy machine never explains these, so retrying the test must
+// not hide them. Not thread safe.
 #pragma once
 
 #include <string>
@@ -7,9 +8,9 @@
 
 namespace stowage::testing {
 
-// Fails the test unless `broken` is empty. What it holds is also appended to the file that
-// STOWAGE_VIOLATIONS names: `make it` fails by that file, also when a second try of the test
-// passes. `where`: the namespace or group in which it happened.
+// Fails the test unless `broken` is empty. The violations are also appended to the file that
+// STOWAGE_VIOLATIONS names, so that `make it` fails even if the test passes on a second try.
+// `where` names the affected namespace or group.
 void expectNoneBroken(const std::vector<std::string>& broken, const std::string& where);
 
 }  // namespace stowage::testing

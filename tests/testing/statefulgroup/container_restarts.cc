@@ -19,7 +19,7 @@ const Json* namedIn(const Json& list, const Json& name) {
   return found == list.end() ? nullptr : &*found;
 }
 
-// Another image requires it, and so do other resources if the resizePolicy says so.
+// A new image always restarts the container. New resources restart it if its resizePolicy says so.
 bool mustRestart(const Json& before, const Json& after) {
   if (before.value("image", "") != after.value("image", "")) return true;
   for (const Json& policy : after.value("resizePolicy", Json::array())) {

@@ -1,4 +1,5 @@
-// Which containers a change of a running pod restarts, and whether they have been restarted. Pure.
+// Pure functions that tell which containers an update of a running pod restarts, and whether they
+// have restarted yet.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -6,9 +7,9 @@
 
 namespace stowage::testing {
 
-// The status, before the change, of the containers that it restarts.
+// Returns the statuses, from before the update, of the containers that the update restarts.
 std::vector<nlohmann::json> restartedBy(const nlohmann::json& before, const nlohmann::json& after);
-// One of these containers has not been restarted yet.
+// Returns true if any of these containers has not restarted yet.
 bool runsStill(const nlohmann::json& pod, const std::vector<nlohmann::json>& containers);
 
 }  // namespace stowage::testing

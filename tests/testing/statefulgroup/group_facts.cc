@@ -14,7 +14,7 @@ bool hasVote(const Json& spec, const std::vector<int>& wanted, const ShardPod& p
   }
   const auto place = std::find(wanted.begin(), wanted.end(), pod.ordinal) - wanted.begin();
   const std::size_t voters = spec.value("/consensus/voters"_json_pointer, wanted.size());
-  // A member that the spec does not want any more counts as a voter.
+  // A member that was removed from the spec counts as a voter.
   return static_cast<std::size_t>(place) == wanted.size() ||
          static_cast<std::size_t>(place) < voters;
 }
@@ -63,7 +63,7 @@ int floorIn(const Json& spec, int voters) {
   } else if (consensus.value("type", "Quorum") != "Quorum") {
     missing = 1;
   } else if (voters == 2 && counted) {
-    missing = 2 - asked;  // the user has allowed it
+    missing = 2 - asked;  // minAvailable may be below the majority
   } else {
     // A majority has to remain.
     while (voters - (missing + 1) > missing + 1) ++missing;
@@ -76,10 +76,10 @@ int floorIn(const Json& spec, int voters) {
 std::string shortage(const Json& spec, const std::string& shard, const std::vector<ShardPod>& pods,
                      int ordinal) {
   const std::vector<int> wanted = wantedIn(spec, shard);
-  if (wanted.empty()) return {};  // the whole shard is removed
+  if (wanted.empty()) return {};  // the whole shard is being removed
   int left = 0;                   // wanted members that have left the consensus and will join again
   int there = 0;
-  int serving = 0;  // without the one in question
+  int serving = 0;  // excludes the member with `ordinal`
   bool votes = false;
   bool serves = false;
   for (const ShardPod& pod : pods) {

@@ -1,5 +1,5 @@
-// What a spec demands, computed without the operator's code. InvariantChecker and HistoryJudge use
-// it. Pure.
+// Pure functions that compute what a group's spec requires, independently of the operator's code.
+// InvariantChecker and HistoryJudge use them.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -8,30 +8,30 @@
 
 namespace stowage::testing {
 
-// Ordinals that a spec wants in a shard.
+// Returns the ordinals that the spec asks for in a shard.
 std::vector<int> wantedIn(const nlohmann::json& spec, const std::string& shard);
 bool isWantedIn(const nlohmann::json& spec, const std::string& shard, int ordinal);
-// A pod that will not run again.
+// Returns true if the pod has failed or succeeded.
 bool hasEnded(const nlohmann::json& pod);
-// The group is being deleted or hibernates: its pods have to be deleted.
+// Returns true if the group is being deleted or is hibernated, so that its pods must be deleted.
 bool isStopping(const nlohmann::json& group);
 
-// How many of the voters must stay available during voluntary disruptions: the table under "Quorum
-// and disruption budgets" in docs/guides/statefulgroup.md.
+// Returns how many voters must stay available during voluntary disruptions. This follows the table
+// under "Quorum and disruption budgets" in docs/guides/statefulgroup.md.
 int floorIn(const nlohmann::json& spec, int voters);
 
-// A pod of a shard as a judge sees it.
+// The state of a member's pod that the checkers need.
 struct ShardPod {
   int ordinal = 0;
-  std::string role;  // by its label
+  std::string role;  // from the pod's role label
   bool serves = false;
-  bool left = false;  // the consensus no longer counts it, though its pod exists
+  bool left = false;  // the member has left the consensus, but its pod still exists
 };
-// Why a shard with these pods needs the one with that ordinal. Empty: the pod may be disrupted, or
-// removed if the spec does not want it.
+// Returns why a shard with these pods needs the member with `ordinal`. An empty result means that
+// the member may be disrupted, or removed if the spec does not include it.
 std::string shortage(const nlohmann::json& spec, const std::string& shard,
                      const std::vector<ShardPod>& pods, int ordinal);
-// The same, counting only members that have a pod.
+// Like shortage(), but counts only the members that have a pod.
 std::string shortageAmong(const nlohmann::json& spec, const std::string& shard,
                           const std::vector<ShardPod>& pods, int ordinal);
 

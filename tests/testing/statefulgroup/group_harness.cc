@@ -109,7 +109,7 @@ void GroupHarness::settle() {
       return;
     }
     if (wrote || moved) continue;
-    // Short waits of the operator are skipped.
+    // If the operator asks for a short delay, advance the clock and reconcile again.
     const bool soon = outcome.kind == controlloop::ReconcileResult::Kind::kRequeueAfter &&
                       outcome.requeue_after <= std::chrono::seconds(1);
     if (!soon) return;

@@ -21,16 +21,17 @@
 
 namespace stowage::testing {
 
-// Agents whose answers the test decides. They record the requests: "switchover db-0-1".
+// Fake agents whose answers the test decides. Each request is recorded in `asked`, for example as
+// "switchover db-0-1".
 class ScriptedHooks final : public statefulgroup::HookCaller {
  public:
   statefulgroup::HookAnswer ask(const statefulgroup::HookRequest& request) override;
   std::vector<std::string> asked;
-  // Empty: every request is done at once.
+  // If this is unset, every request succeeds at once.
   std::function<statefulgroup::HookAnswer(const statefulgroup::HookRequest&)> answer;
   // Called with each member that has left the consensus.
   std::function<void(const std::string& pod)> on_leave;
-  // Members of which it is true refuse post-restart, whatever `answer` says.
+  // If this returns true for a pod, its agent refuses post-restart, regardless of `answer`.
   std::function<bool(const std::string& pod)> is_out_of_sync;
   // Called with each member that has caught up.
   std::function<void(const std::string& pod)> on_caught_up;
@@ -40,12 +41,12 @@ class GroupHarness {
  public:
   GroupHarness();
 
-  // Replaces the spec of the group (groupSpec()), then runs settle().
+  // Replaces the group's spec, then runs settle(). groupSpec() builds a spec.
   void put(const Json& spec);
   void put(int shards, int replicas, const Json& more = Json::object()) {
     put(groupSpec(shards, replicas, more));
   }
-  // One shard of three members that report these roles, by ordinal.
+  // Creates one shard of three members that report these roles, in the order of their ordinals.
   void putWithRoles(const std::array<const char*, 3>& roles, const Json& more = Json::object()) {
     put(1, 3, more);
     for (std::size_t i = 0; i < roles.size(); ++i)
@@ -53,22 +54,24 @@ class GroupHarness {
     settle();
   }
 
-  // One reconcile on current caches.
+  // Updates the caches, then reconciles once.
   controlloop::ReconcileResult pass();
-  // One reconcile on the caches of the last one.
+  // Reconciles once without updating the caches.
   controlloop::ReconcileResult passOnOldCaches() { return reconciler_->reconcile("ns/db", {}); }
-  // One reconcile of a second operator, which has just started and has current caches.
+  // Reconciles once as a second operator, which has just started and has current caches.
   void passOfAnother();
-  // One step of kubelets, the scheduler and controllers; false: they have nothing to do.
+  // Runs one step of the kubelets, the scheduler and the controllers. Returns false if nothing
+  // changed.
   bool kubelet();
   // Calls pass() and kubelet() until neither changes anything. The test fails if that takes too
   // long or an invariant is violated.
   void settle();
-  // Agents answer requests by annotation: `leave` with `to_leave`, all others with "done".
+  // Answers the hook requests in pod annotations: `leave` with `to_leave`, and all others with
+  // "done".
   void answerByAnnotation(const std::string& to_leave = "done");
   // Restarts the operator.
   void restart();
-  // Writes by another client, which the InvariantChecker does not judge.
+  // Runs `write` as another client, so the InvariantChecker does not check its writes.
   template <typename Writes>
   void asAnotherClient(const Writes& write) {
     const auto judge = std::exchange(cluster.on_write, nullptr);
@@ -81,15 +84,15 @@ class GroupHarness {
   [[nodiscard]] std::string revisionOf(const std::string& pod) const;
   [[nodiscard]] std::vector<std::string> claims() const;
   [[nodiscard]] Json status() const;
-  // What the first shard waits for; empty: nothing.
+  // Returns what the first shard is waiting for, or an empty string.
   [[nodiscard]] std::string reason() const;
-  // Of the first shard's PodDisruptionBudget.
+  // Returns minAvailable of the first shard's PodDisruptionBudget.
   [[nodiscard]] int minAvailable() const;
-  // "True/AllReady"
+  // Returns the status and reason of a condition, such as "True/AllReady".
   [[nodiscard]] std::string condition(const std::string& type) const;
   // Pods that were deleted or evicted since the last call, in order.
   std::vector<std::string> takeRemovals();
-  // Since the operator started.
+  // Returns how long shards have been at or below their minimum since the operator started.
   [[nodiscard]] std::map<std::string, statefulgroup::MinAvailableTimes::Seconds> minAvailableTimes()
       const {
     return reconciler_->minAvailableTimes().read();
@@ -109,10 +112,10 @@ class GroupHarness {
   std::set<std::string> bad_images;
   // Pods that stay terminating after a deletion.
   std::set<std::string> hanging;
-  // Pods whose nodes defer a resize, or can never do it.
+  // Pods whose nodes report a resize as Deferred or as Infeasible.
   std::set<std::string> deferred;
   std::set<std::string> infeasible;
-  // Pods that never get a node, by name and by image.
+  // Pods that are never scheduled, by name and by image.
   std::set<std::string> unschedulable;
   std::set<std::string> unschedulable_images;
 

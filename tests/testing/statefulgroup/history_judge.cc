@@ -29,7 +29,7 @@ bool serves(const Json& pod) {
   return false;
 }
 
-// Its node has not done the resize yet.
+// Returns true if the kubelet has not resized the pod yet.
 bool waitsForItsNode(const Json& pod) {
   for (const Json& one : pod.value("/status/conditions"_json_pointer, Json::array())) {
     if (one["type"] == "PodResizePending") return one["status"] == "True";
@@ -37,7 +37,7 @@ bool waitsForItsNode(const Json& pod) {
   return false;
 }
 
-// The API server marks a pod right before it evicts it. Source: Kubernetes 1.36,
+// The API server adds this condition right before it evicts a pod. Source: Kubernetes 1.36,
 // pkg/registry/core/pod/storage/eviction.go.
 bool isEvicted(const Json& pod) {
   for (const Json& one : pod.value("/status/conditions"_json_pointer, Json::array())) {
@@ -47,7 +47,7 @@ bool isEvicted(const Json& pod) {
   return false;
 }
 
-// The consensus does not count the member, by the answer annotation of its pod.
+// Returns true if the pod's answer annotation says that the member has left the consensus.
 bool hasLeft(const Json& pod) {
   const Json notes = pod["metadata"].value("annotations", Json::object());
   const std::string question = "leave ";
@@ -75,7 +75,7 @@ std::string identityOf(const Json& pod) {
   return group + "/" + shardOf(pod) + "/" + labelOf(pod, "stowage.dev/ordinal");
 }
 
-// What two running pods must not have in common.
+// Returns the pod's name, member identity and claims. Two running pods must share none of these.
 std::set<std::string> holdingsOf(const Json& pod) {
   std::set<std::string> holdings = {"name " + nameOf(pod)};
   if (const std::string identity = identityOf(pod); !identity.empty())
@@ -95,8 +95,8 @@ bool isWanted(const Json& object, const Json& spec) {
 void HistoryJudge::see(const Change& change) {
   Objects& objects = objects_[change.resource];
   if (change.kind == Change::Kind::kLost) {
-    // Other objects stay as last seen. Their new list may show only versions that are newer than
-    // the removal of a pod, which cannot be judged without its group.
+    // Only pods are forgotten. The new list of another resource may arrive after a pod's removal,
+    // and checking that removal needs the last known state of the group.
     if (change.resource != "pods") return;
     objects.clear();
     holders_.clear();
@@ -146,7 +146,8 @@ void HistoryJudge::deletionBegan(const std::string& resource, const Json& before
   if (resource == "persistentvolumeclaims") judgeClaim(before);
 }
 
-// Two pods with the identity of one member have different names, since names are unique.
+// Reports pods that share a name, a member identity or a claim. Unique names alone do not prevent
+// two pods from being the same member.
 void HistoryJudge::judgeIdentity(const Json& pod) {
   if (hasEnded(pod)) return;
   const std::string identity = identityOf(pod);
@@ -220,8 +221,9 @@ void HistoryJudge::judgeRemoval(const Json& pod, const char* what) {
   violated(event + ": " + why);
 }
 
-// By the group's budget: once the operator has observed the spec, and counting the members that
-// have a pod. Like the budget, this does not respect lost nodes.
+// Checks that the PodDisruptionBudget allowed only a safe eviction. The check applies once the
+// operator has observed the spec, and counts the members that have a pod. Like the budget, it does
+// not take lost nodes into account.
 void HistoryJudge::judgeDrain(const Json& pod) {
   const Json* group = groupOf(pod);
   if (group == nullptr || isStopping(*group) || !serves(pod) || isBeingRestarted(pod)) return;
@@ -249,7 +251,7 @@ std::vector<ShardPod> HistoryJudge::shardOfPod(const Json& pod) const {
 
 bool HistoryJudge::hasReasonToGo(const Json& pod, const Json& group, const Json& spec) const {
   const Json notes = pod["metadata"].value("annotations", Json::object());
-  const bool asked_for = notes.contains("stowage.dev/replace");  // by a user
+  const bool asked_for = notes.contains("stowage.dev/replace");  // a user requested a replacement
   for (const Json& condition : pod.value("/status/conditions"_json_pointer, Json::array())) {
     if (condition["type"] == "stowage.dev/MoveRequested" && condition["status"] == "True")
       return true;
@@ -258,7 +260,8 @@ bool HistoryJudge::hasReasonToGo(const Json& pod, const Json& group, const Json&
          waitsForItsNode(pod);
 }
 
-// Compared with the newest revision or with status.updateRevision, which differ after a rollback.
+// A pod is outdated if its revision differs from the newest one or from status.updateRevision.
+// Those two differ after a rollback.
 bool HistoryJudge::isOutdated(const Json& pod, const Json& group) const {
   const std::string revision = labelOf(pod, "controller-revision-hash");
   std::int64_t newest = -1;
@@ -275,7 +278,8 @@ bool HistoryJudge::isOutdated(const Json& pod, const Json& group) const {
   return (newest >= 0 && revision != name) || (!update.empty() && revision != update);
 }
 
-// The volume does not have the size that its claim requests yet. It may need a restart of the pod.
+// Returns true if a volume of the pod does not have its requested size yet. Expanding the volume
+// may require a restart of the pod.
 bool HistoryJudge::waitsForItsVolume(const Json& pod) const {
   const auto claims = objects_.find("persistentvolumeclaims");
   if (claims == objects_.end()) return false;

@@ -1,12 +1,12 @@
-// HistoryJudge: checks the history of a namespace on a real API server, change by change. It shares
-// no code with the operator. It reports
-// - a member that the operator deleted or restarted in place although its shard needed it (after a
-//   restart, until the member serves again),
-// - a member that served and was up to date, and was deleted or restarted without a reason,
-// - a member that another client could evict although its shard needed it,
-// - two running pods of one member, or with one claim,
-// - a claim that the operator deleted although the spec keeps it.
-// Not thread safe. Pure.
+// HistoryJudge checks the history of a namespace on a real API server, change by change. It shares
+// no code with the operator. It reports these violations:
+// - The operator deleted or restarted a member that its shard needed. A restarted member counts
+//   as unavailable until it serves again.
+// - The operator deleted or restarted a serving, up-to-date member without a reason.
+// - Another client was able to evict a member that its shard needed.
+// - Two running pods are the same member, or use the same claim.
+// - The operator deleted a claim that the spec retains.
+// The class does no I/O and is not thread safe.
 #pragma once
 
 #include <cstdint>
@@ -24,12 +24,12 @@ namespace stowage::testing {
 struct Change {
   enum class Kind : std::uint8_t {
     kPut,   // created or changed
-    kGone,  // deleted; `object` as it was
+    kGone,  // deleted; `object` is its last state
     kLost,  // the watch was interrupted: a new list of the resource follows
   };
   std::int64_t version = 0;  // resource version, which orders the changes of all objects
   Kind kind = Kind::kPut;
-  std::string resource;  // "pods"
+  std::string resource;  // for example "pods"
   nlohmann::json object;
 };
 
@@ -37,7 +37,7 @@ struct Change {
 // operator's budgets should prevent the harmful ones.
 struct OperatorActions {
   std::set<std::string> removed;  // uids of objects
-  // Pods whose specs it changed, with the version before the change: "uid/resourceVersion".
+  // The pods whose specs the operator changed, as "uid/resourceVersion" from before the change.
   std::set<std::string> changed;
 };
 
@@ -45,7 +45,7 @@ class HistoryJudge {
  public:
   explicit HistoryJudge(OperatorActions actions) : actions_(std::move(actions)) {}
 
-  // The test has destroyed the volume of that claim, which this judge cannot see itself.
+  // Records that the test has destroyed the claim's volume, which the history does not show.
   void volumeLost(const std::string& claim_uid) { lost_volumes_.insert(claim_uid); }
   void see(const Change& change);
   [[nodiscard]] const std::set<std::string>& removed() const { return actions_.removed; }
@@ -66,10 +66,10 @@ class HistoryJudge {
   void judgeChange(const Json& before, const Json& after);
   void judgeClaim(const Json& claim);
   [[nodiscard]] const Json* groupOf(const Json& object) const;
-  // The specs that the operator may have acted on: the present one, and that of
+  // Returns the specs that the operator may have acted on: the current one, and the one of
   // status.observedGeneration.
   [[nodiscard]] std::vector<Json> specsOf(const Json& group) const;
-  // One of its containers still has to be restarted.
+  // Returns true if a container of the pod has yet to restart after an in-place update.
   [[nodiscard]] bool isBeingRestarted(const Json& pod) const;
   [[nodiscard]] std::vector<ShardPod> shardOfPod(const Json& pod) const;
   [[nodiscard]] bool hasReasonToGo(const Json& pod, const Json& group, const Json& spec) const;
@@ -80,13 +80,12 @@ class HistoryJudge {
   const OperatorActions actions_;
   std::set<std::string> lost_volumes_;                         // uids of claims
   std::map<std::string, Objects> objects_;                     // by resource
-  std::map<std::string, std::set<std::string>> holders_;       // names of pods, by what they hold
-  std::map<std::string, std::map<std::int64_t, Json>> specs_;  // of groups: by uid, generation
-  // Containers that the operator gave another image or other resources, with their status before:
-  // by uid of the pod.
+  std::map<std::string, std::set<std::string>> holders_;       // pod names, keyed by holdingsOf()
+  std::map<std::string, std::map<std::int64_t, Json>> specs_;  // by group uid and generation
+  // For each pod uid, the previous statuses of the containers that an in-place update restarts.
   std::map<std::string, std::vector<Json>> restarted_;
   std::set<std::string> evicted_;
-  std::set<std::string> known_;  // violations of lasting states
+  std::set<std::string> known_;  // conflicting pairs of pods that were already reported
   std::vector<std::string> violations_;
 };
 

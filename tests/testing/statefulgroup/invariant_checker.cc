@@ -56,7 +56,8 @@ std::string shortageWithout(const std::string& pod, const SimulatedCluster& befo
   return shortage(spec, shard, shardPods(shard, before), ordinal);
 }
 
-// The operator has changed containers in place, and they have not been restarted or are not ready.
+// Returns true if the operator has updated containers in place, and they have not restarted or are
+// not ready yet.
 bool isBeingRestarted(const Json& pod) {
   const bool recorded = noteOn(pod, "stowage.dev/operation").find("\"was\"") != std::string::npos;
   const bool done = imagesIn(pod["spec"]["containers"]) ==
@@ -65,7 +66,8 @@ bool isBeingRestarted(const Json& pod) {
          (readyCondition(pod) ? !done : recorded);
 }
 
-// The consensus does not count the member, by its agent or by the answer annotation of its pod.
+// Returns true if the member has left the consensus, according to its agent or to the answer
+// annotation of its pod.
 bool hasBeenLetGo(const std::string& pod, const SimulatedCluster& cluster) {
   const Json& object = *cluster.find(Resource::kPods, pod);
   const std::string question = "leave ";
@@ -75,9 +77,9 @@ bool hasBeenLetGo(const std::string& pod, const SimulatedCluster& cluster) {
           noteOn(object, "stowage.dev/answer") == "done " + asked.substr(question.size()));
 }
 
-// Without a majority the consensus cannot remove a member. `objects`: the cluster, or the caches. A
-// member that ended without leaving still counts after its pod was deleted: with membership mode
-// HTTP its claims show that.
+// Without a majority, the consensus cannot remove a member. `objects` is either the cluster or the
+// caches. A member that ended without leaving still counts after its pod was deleted. With
+// membership mode HTTP, its claims show that it is still a member.
 bool hasNoMajority(const std::string& shard, const SimulatedCluster::Objects& objects,
                    const Json& spec) {
   std::set<std::string> members;
@@ -140,8 +142,8 @@ void InvariantChecker::judge(const std::string& verb, const SimulatedCluster::Ke
                              const Json& body, const SimulatedCluster& before) {
   const Json* group = before.find(Resource::kGroups, group_);
   if (group == nullptr) {
-    // The other operator may have released the group just now. The garbage collector deletes what
-    // this one creates.
+    // The other operator may have just removed the group's finalizer. The garbage collector then
+    // deletes whatever this operator creates.
     if (!beside_another_) violated("I4 " + verb + " without a group");
     return;
   }
@@ -172,7 +174,7 @@ void InvariantChecker::judgePod(const std::string& verb, const std::string& pod,
                                 const SimulatedCluster& before, const Json& group) {
   if (verb == "create") return judgeCreation(body, before);
   if (verb == "patch") judgeLabel(pod, body, before);
-  // Another image restarts the container, and no budget prevents that.
+  // A new image restarts the container, and a PodDisruptionBudget cannot prevent that.
   if (verb != "patch" || changesImage(*before.find(Resource::kPods, pod), body))
     judgeRemoval(pod, before, group);
 }
@@ -189,8 +191,8 @@ void InvariantChecker::judgeRemoval(const std::string& pod, const SimulatedClust
   if (!as_seen.empty()) violations_.insert(violations_.end(), faults.begin(), faults.end());
 }
 
-// I1 also holds for evictions by others, since the budgets prevent them: once the operator has
-// observed the spec, and counting the members that have a pod.
+// I1 also covers evictions by other clients, because the budgets must refuse unsafe ones. The check
+// applies once the operator has observed the spec, and counts the members that have a pod.
 void InvariantChecker::judgeDrain(const std::string& pod, const SimulatedCluster& before) {
   judgeEviction(pod, before, shardPods(placeOf(pod).first, before));
 }
@@ -206,7 +208,8 @@ void InvariantChecker::judgeEviction(const std::string& pod, const SimulatedClus
       group->value("/status/observedGeneration"_json_pointer, 0) !=
           (*group)["metadata"]["generation"])
     return;
-  // Budgets do not respect a lost node before the pod garbage collector deletes its pods.
+  // A budget counts the pods of a lost node as healthy until the pod garbage collector deletes
+  // them.
   const auto names = podsOf(shard, before);
   if (std::any_of(names.begin(), names.end(),
                   [&](const std::string& other) { return before.hasLostNode(other); }))
@@ -223,8 +226,8 @@ void InvariantChecker::judgeEviction(const std::string& pod, const SimulatedClus
   violated("I1 drain of " + pod + ": " + why);
 }
 
-// The member surely has an agent, and has not joined or caught up. A pod of an earlier revision
-// may have none.
+// Returns true if the member is known to have an agent, and has not joined or caught up. A pod of
+// an earlier revision may have no agent.
 bool InvariantChecker::isBehind(const std::string& pod, const SimulatedCluster& cluster,
                                 const Json& spec) const {
   const Json& object = *cluster.find(Resource::kPods, pod);
@@ -242,9 +245,10 @@ bool InvariantChecker::isBehind(const std::string& pod, const SimulatedCluster& 
              textAt(group, "/status/updateRevision");
 }
 
-// The pods of a shard, of which those that are behind do not serve. If the pod `beside` them may be
-// behind itself, its loss costs no copy of the data: then they do. `asked`: the operator had to ask
-// the agents, so it also knows who has fallen out of sync since the start.
+// Returns the pods in the shard of `beside`, and counts members that are behind as not serving. If
+// `beside` may be behind itself, losing it loses no copy of the data, so they count as serving. If
+// `asked` is true, the operator had to query the agents, so it also knows which members have fallen
+// out of sync since they started.
 std::vector<ShardPod> InvariantChecker::podsInSync(const std::string& beside,
                                                    const SimulatedCluster& cluster,
                                                    const Json& spec, bool asked) const {
@@ -263,8 +267,9 @@ std::vector<ShardPod> InvariantChecker::podsInSync(const std::string& beside,
   return pods;
 }
 
-// I14: the member leads or has stepped down, and no other member leads. An agent that has never
-// answered is not waited for without a limit.
+// Checks I14. Returns true if the member leads or has stepped down, and no other member leads. A
+// member whose agent has never answered is exempt, because the operator waits for it only for a
+// limited time.
 bool InvariantChecker::lacksSuccessor(const std::string& pod, const SimulatedCluster& before,
                                       const Json& spec) const {
   const Json& object = *before.find(Resource::kPods, pod);
@@ -286,8 +291,8 @@ bool InvariantChecker::lacksSuccessor(const std::string& pod, const SimulatedClu
   return true;
 }
 
-// I16, and I13. Caches that do not show the other label are older than any that a running operator
-// has.
+// Checks I13 and I16. A second leader label is reported only if the caches show the first one,
+// because the caches of a running operator are never stale enough to miss it.
 void InvariantChecker::judgeLabel(const std::string& pod, const Json& patch,
                                   const SimulatedCluster& before) {
   const auto cached = caches_.objects().find({Resource::kPods, pod});
@@ -311,8 +316,8 @@ void InvariantChecker::judgeLabel(const std::string& pod, const Json& patch,
   }
 }
 
-// A shard is added when a spec wants it and an earlier one did not. The operator may still see the
-// earlier one in its caches.
+// Records the shards that the spec does not include, so that they count as newly added once it
+// does. The operator's caches may still show an earlier spec with fewer shards.
 void InvariantChecker::noteUnwantedShards(const Json& group) {
   constexpr int kMostShards = 16;
   const std::string uid = textAt(group, "/metadata/uid");
@@ -324,7 +329,7 @@ void InvariantChecker::noteUnwantedShards(const Json& group) {
   for (int shard = wanted; shard < kMostShards; ++shard) awaiting_first_leader_.insert(shard);
 }
 
-// I15, as clients see it: by the labels of ready pods.
+// Checks I15 from the labels of ready pods, because clients find the leader by those labels.
 void InvariantChecker::judgeLeaders(const SimulatedCluster& cluster, const Json& group) {
   if (group["spec"]["consensus"]["type"] == "None") return;
   for (const std::string& pod : cluster.names(Resource::kPods)) {
@@ -365,7 +370,8 @@ void InvariantChecker::judgeAtRest(const SimulatedCluster& cluster) {
     if (spec["roleProbe"]["source"] != "HTTP" || labelledAs(object) != "leader") continue;
     for (const std::string& name : podsOf(placeOf(pod).first, cluster)) {
       const Json& other = *cluster.find(Resource::kPods, name);
-      // Nobody hears of an election while no agent can be reached, and the label stays (I16).
+      // While no agent can be reached, the operator cannot learn of an election and keeps the label
+      // (I16).
       const bool newer =
           !other.contains(kCutOff) && saysItLeads(other) && termOf(other) > termOf(object);
       if (name != pod && (newer || labelledAs(other) == "leader"))
@@ -374,7 +380,7 @@ void InvariantChecker::judgeAtRest(const SimulatedCluster& cluster) {
   }
 }
 
-// A pod on such a node may terminate for any time.
+// A pod on an unreachable node may stay terminating indefinitely.
 bool InvariantChecker::isOnSilentNode(const std::string& pod,
                                       const SimulatedCluster& cluster) const {
   const auto node = caches_.nodes.find(
@@ -383,21 +389,22 @@ bool InvariantChecker::isOnSilentNode(const std::string& pod,
          node->second.state == statefulgroup::ObservedNode::State::kUnreachable;
 }
 
-// I1, I2: a pod that serves is only deleted if enough others serve and no other is terminating.
-// I3: pods that do not serve are deleted one at a time as well, and never the only one that knows
-// the newest term. I8: a member that is removed has left the consensus before, and enough others
-// remain.
+// Checks the deletion of a pod:
+// - I1, I2: a serving pod is deleted only if enough others serve and no other is terminating.
+// - I3: pods that do not serve are also deleted one at a time, and never the only one that knows
+//   the newest term.
+// - I8: a member leaves the consensus before it is removed, and enough others remain.
 void InvariantChecker::findFaults(const std::string& pod, const SimulatedCluster& before,
                                   const Json& spec, Faults& faults) const {
   const auto [shard, ordinal] = placeOf(pod);
-  if (wantedIn(spec, shard).empty()) return;  // the whole shard is removed
+  if (wantedIn(spec, shard).empty()) return;  // the whole shard is being removed
   const Json& object = *before.find(Resource::kPods, pod);
   const bool leaves = !isWantedIn(spec, shard, ordinal);
   if (leaves && spec["membership"]["mode"] != "None" && !hasBeenLetGo(pod, before) &&
       !(hasEnded(object) && (hasNoMajority(shard, before.objects(), spec) ||
                              hasNoMajority(shard, caches_.objects(), spec))))
     faults.push_back("I8 " + pod + " goes and is still a member");
-  // A pod that has never run, has ended or lost its node does not serve now.
+  // Deleting a pod that has never run, has ended or has lost its node disrupts nothing.
   if (textAt(object, "/status/phase") != "Running" || isOnLostNode(object)) return;
   const bool serves = readyCondition(object);
   for (const std::string& other : podsOf(shard, before)) {
@@ -420,7 +427,7 @@ void InvariantChecker::findFaults(const std::string& pod, const SimulatedCluster
     faults.push_back((leaves ? "I8 " : "I1 ") + pod + ": " + why);
 }
 
-// I4
+// Checks I4: a claim is deleted only if the spec allows it and its member has no pod.
 void InvariantChecker::judgeClaim(const std::string& claim, const SimulatedCluster& before,
                                   const Json& group) {
   const std::string pod = claim.substr(claim.find('-') + 1);
@@ -431,7 +438,8 @@ void InvariantChecker::judgeClaim(const std::string& claim, const SimulatedClust
     return judgeReplacement(claim, before, group["spec"]);
   if (group["spec"]["persistentVolumeClaimRetentionPolicy"]["whenScaled"] != "Delete")
     violated("I4 " + claim + " deleted without consent");
-  // A member that has left the consensus joins again with another claim.
+  // A member that has left the consensus needs a new claim to rejoin, so its old one may be
+  // deleted.
   const std::string mark =
       noteOn(*before.find(Resource::kClaims, claim), "stowage.dev/quarantined");
   const bool left = !mark.empty() && !mark.starts_with("leaving ");
@@ -440,7 +448,7 @@ void InvariantChecker::judgeClaim(const std::string& claim, const SimulatedClust
     violated("I4 " + claim + " deleted under its pod");
 }
 
-// I4: only the claim of a lost volume is replaced, and the other members hold the data.
+// Checks I4: a claim is replaced only if its volume is lost and other members hold the data.
 void InvariantChecker::judgeReplacement(const std::string& claim, const SimulatedCluster& before,
                                         const Json& spec) {
   const std::string pod = claim.substr(claim.find('-') + 1);
@@ -458,7 +466,7 @@ void InvariantChecker::judgeReplacement(const std::string& claim, const Simulate
     violated("I4 " + claim + " replaced: " + why);
 }
 
-// I7
+// Checks I7: a pod is created only after its claims.
 void InvariantChecker::judgeCreation(const Json& pod, const SimulatedCluster& before) {
   for (const Json& volume : pod["spec"].value("volumes", Json::array())) {
     if (!volume.contains("persistentVolumeClaim")) continue;
@@ -468,7 +476,8 @@ void InvariantChecker::judgeCreation(const Json& pod, const SimulatedCluster& be
   }
 }
 
-// I12
+// Checks I12: observedGeneration never decreases, and a condition's transition time changes only
+// with its status.
 void InvariantChecker::judgeStatus(const Json& after, const Json& group) {
   const Json before = group.value("status", Json::object());
   if (after.value("observedGeneration", 0) < before.value("observedGeneration", 0))

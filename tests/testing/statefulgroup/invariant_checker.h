@@ -1,8 +1,7 @@
-// InvariantChecker: checks every write of the operator against the state of the cluster before it.
-// It shares no code with the planner. The invariants have the numbers of
-// docs/reference/statefulgroup.md. Not checked here: I6, which the operator's ports cannot violate,
-// and I9 and I11, which concern more than one write.
-// Ownership: the caches outlive it.
+// InvariantChecker checks every write of the operator against the state of the cluster before that
+// write. It shares no code with the planner. The invariants are numbered as in
+// docs/reference/statefulgroup.md. It does not check I6, which the operator's API interfaces cannot
+// violate, or I9 and I11, which concern more than one write. The caches must outlive the checker.
 #pragma once
 
 #include <set>
@@ -16,20 +15,20 @@ namespace stowage::testing {
 
 class InvariantChecker {
  public:
-  // `caches`: what the operator sees. A write may be right by the present group or by the group in
-  // the caches.
+  // `caches` is what the operator sees. A write is accepted if it is correct either for the current
+  // group or for the cached one.
   explicit InvariantChecker(const SimulatedView& caches, std::string group = "db")
       : caches_(caches), group_(std::move(group)) {}
-  // A second operator writes at the same time. Then each of them may disrupt one member, but enough
-  // others must still serve.
+  // Declares that a second operator writes at the same time. Each operator may then disrupt one
+  // member, but enough others must still serve.
   void besideAnotherOperator(bool is = true) { beside_another_ = is; }
   // Call this before the write is carried out.
   void judge(const std::string& verb, const SimulatedCluster::Key& object, const Json& body,
              const SimulatedCluster& before);
-  // Another client evicts a pod, as its budget allows.
+  // Checks an eviction by another client that the pod's budget has allowed.
   void judgeDrain(const std::string& pod, const SimulatedCluster& before);
-  // A reconcile on current caches has written nothing: budgets, labels and status are what the
-  // operator wants them to be.
+  // Checks budgets, labels and status. Call this after a reconcile on current caches has written
+  // nothing, because only then are they final.
   void judgeAtRest(const SimulatedCluster& cluster);
 
   [[nodiscard]] const std::vector<std::string>& violations() const { return violations_; }

@@ -30,7 +30,7 @@ Answer notFound(const std::string& name) {
   return refusal(Code::kNotFound, "NotFound", name + " not found");
 }
 
-// Which precondition fails; empty: none.
+// Returns which precondition fails, or an empty string.
 std::string broken(const Json& object, const std::string& uid, const std::string& version) {
   if (!uid.empty() && uid != textAt(object, "/metadata/uid")) return "uid differs";
   if (!version.empty() && version != textAt(object, "/metadata/resourceVersion"))
@@ -38,7 +38,7 @@ std::string broken(const Json& object, const std::string& uid, const std::string
   return {};
 }
 
-// Resources change through the subresource resize only, and nothing else changes there.
+// Resources can change only through the resize subresource, which can change nothing else.
 std::string wrongPodChange(const Json& pod, const Json& changes, std::string_view subresource) {
   if (!changes.contains("/spec/containers"_json_pointer)) return {};
   const Json& before = pod["spec"]["containers"];
@@ -65,7 +65,7 @@ void decodeAll(const SimulatedCluster::Objects& objects, Resource resource,
 
 }  // namespace
 
-// ---- the API server
+// ---- The API server
 
 Json* SimulatedCluster::at(const ObjectName& object) {
   const auto found = objects_.find({object.resource, object.name});
@@ -129,7 +129,7 @@ Answer SimulatedCluster::get(const ObjectName& object) {
   return notFound(object.name);
 }
 
-// Pages of two objects, so that tests notice code that reads only the first page.
+// Returns pages of two objects, so that tests catch code that reads only the first page.
 Answer SimulatedCluster::list(Resource resource, const std::string& /*ns*/,
                               const std::string& next) {
   if (no_reads.contains(resource)) return no_reads.at(resource);
@@ -312,7 +312,7 @@ Answer SimulatedCluster::evict(const ObjectName& pod, const Preconditions& preco
   if (!budgetsAllow(*found, why)) return refusal(Code::kTooManyRequests, "TooManyRequests", why);
   why = broken(*found, preconditions.uid.str(), preconditions.resource_version);
   if (!why.empty()) {
-    // The API server has counted the budget down by now.
+    // The real API server has already charged the eviction to the budget at this point.
     if (remembers_evictions) rememberEviction(*found);
     return refusal(Code::kConflict, "Conflict", why);
   }
@@ -353,7 +353,7 @@ void SimulatedCluster::collectAbandoned() {
   }
 }
 
-// ---- users
+// ---- User actions
 
 void SimulatedCluster::putGroup(const std::string& name, const Json& spec) {
   Json& group = objects_[{Resource::kGroups, name}];
@@ -383,7 +383,7 @@ void SimulatedCluster::orphanAll(const std::string& name) {
   }
 }
 
-// ---- caches
+// ---- Caches
 
 std::optional<statefulgroup::Observed> SimulatedView::observe(const std::string& /*ns*/,
                                                               const std::string& name) const {

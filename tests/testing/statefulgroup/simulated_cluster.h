@@ -1,7 +1,7 @@
-// SimulatedCluster: the part of a cluster that a StatefulGroup needs, in memory and controlled by
-// the test: an API server with resource versions, preconditions, finalizers and evictions that
-// respect budgets; and what kubelets and controllers do to pods and volumes. A test can bring it
-// into any state and copy it. Integration tests use a real API server instead. Not thread safe.
+// SimulatedCluster is an in-memory model of the parts of a cluster that a StatefulGroup needs. Its
+// API server has resource versions, preconditions, finalizers, and evictions that respect budgets.
+// It also models what kubelets and controllers do to pods and volumes. A test can put it into any
+// state and copy it. Integration tests use a real API server instead. Not thread safe.
 #pragma once
 
 #include <functional>
@@ -22,13 +22,13 @@ namespace stowage::testing {
 
 using Json = nlohmann::json;
 
-// Thrown by a write to simulate a crash of the operator before it.
+// A write throws this to simulate that the operator crashed just before the write.
 struct OperatorCrash {};
 
 class SimulatedCluster final : public statefulgroup::ObjectApi {
  public:
   using Key = std::pair<statefulgroup::Resource, std::string>;
-  using Objects = std::map<Key, Json>;  // of one namespace, "ns"
+  using Objects = std::map<Key, Json>;  // all in the namespace "ns"
 
   explicit SimulatedCluster(const base::Clock& clock) : clock_(&clock) {}
 
@@ -50,40 +50,42 @@ class SimulatedCluster final : public statefulgroup::ObjectApi {
   // ---- What a user does. putGroup() replaces the whole spec and increases the generation.
   void putGroup(const std::string& name, const Json& spec);
   void deleteGroup(const std::string& name);
-  void orphanAll(const std::string& name);  // deletes the group and leaves what it owns
+  void orphanAll(const std::string& name);  // deletes the group and orphans its objects
 
-  // ---- What happens to pods. Without effect if the pod is in another state.
-  void schedule(const std::string& pod);              // bound to a node, and running
-  void setReady(const std::string& pod, bool ready);  // of a running one
-  // A term of 0 is none.
+  // ---- Pod lifecycle. A call does nothing if the pod's state does not allow the change.
+  void schedule(const std::string& pod);              // binds the pod to a node and starts it
+  void setReady(const std::string& pod, bool ready);  // the pod must be running
+  // Sets the pod's role label and term. A term of 0 means that the member reports no term.
   void setRole(const std::string& pod, const std::string& role, std::int64_t term = 0);
-  // As setRole(), for a group with a role probe by HTTP: the caches have it, and no label.
+  // Like setRole(), for a group with an HTTP role probe. The role appears in the caches, and no
+  // label is set.
   void reportRole(const std::string& pod, const std::string& role, std::int64_t term = 0);
-  // Its containers have ended, and the kubelet has started them again. The pod is then not ready.
+  // Simulates containers that exit and are restarted by the kubelet. The pod is then not ready.
   void crash(const std::string& pod);
   // Sets or clears state that the API does not show (simulated_objects.h).
   void mark(const std::string& pod, const char* state, bool is);
   void finish(const std::string& pod);  // removes a terminating pod
   void end(const std::string& pod, const std::string& phase);
-  void drain(const std::string& pod);  // evicted by another client
+  void drain(const std::string& pod);  // another client evicts the pod
   // Deletes the pod's node. The pod's status stays as it is until collect(), the pod garbage
   // collector, deletes the pod. Each pod has a node of its own.
   void loseNode(const std::string& pod);
   void collect(const std::string& pod);
-  // The shard's consensus no longer counts the member.
+  // Removes the member from its shard's consensus.
   void leave(const std::string& pod);
   // Restarts the containers whose images have changed. The pod is then not ready.
   void restartContainers(const std::string& pod);
   enum class Resize { kDone, kDeferred, kInfeasible };
-  // How the node handles changed resources.
+  // Makes the kubelet respond to the pod's changed resources with `what`.
   void resize(const std::string& pod, Resize what = Resize::kDone);
-  // As the storage driver does.
+  // Updates the claim's status, as a storage driver would.
   void setClaimStatus(const std::string& claim, const Json& status);
-  // Binds a claim to a volume of that name. The volume's object; null: it was deleted.
+  // bindClaim() binds a claim to the named volume. setVolume() stores the volume, or deletes it if
+  // `object` is null.
   void bindClaim(const std::string& claim, const std::string& volume);
   void setVolume(const std::string& volume, const Json& object);
   void setNode(const std::string& node, bool there);
-  // etcd is restored from a backup: with its objects and its resource version.
+  // Simulates restoring etcd from a backup, which resets the objects and the resource version.
   void restore(Objects backup, std::int64_t version);
   [[nodiscard]] std::int64_t version() const { return version_; }
   // The garbage collector deletes objects whose owner does not exist.
@@ -102,34 +104,35 @@ class SimulatedCluster final : public statefulgroup::ObjectApi {
   [[nodiscard]] bool hasLostNode(const std::string& pod) const;
   [[nodiscard]] bool hasLeft(const std::string& pod) const;
   [[nodiscard]] bool mayBeEvicted(const std::string& pod) const;
-  // Its containers run the images of the spec, and it is ready.
+  // Returns true if the pod is ready and its containers run the images in its spec.
   [[nodiscard]] bool serves(const std::string& pod) const;
 
   // ---- The operator's writes
   [[nodiscard]] int writes() const { return writes_; }
-  // The operator crashes after `count` more writes; nullopt: it does not.
+  // Makes the operator crash after `count` more writes. nullopt cancels the crash.
   void crashAfter(std::optional<int> count) { writes_left_ = count; }
-  // Validates pods that are created. Returns an error message; empty: the pod is valid.
+  // Validates new pods. Returns an error message, or an empty string if the pod is valid.
   std::function<std::string(const Json& pod)> admission;
-  // The same for every write of a pod, as an admission policy does.
+  // Like `admission`, but validates every write of a pod, as an admission policy does.
   std::function<std::string(const Json& pod)> policy;
-  // The answer to dry runs; nullopt: that of `admission`.
+  // If set, this is the response to every dry run. Otherwise `admission` decides.
   std::optional<statefulgroup::Answer> trial;
-  // The answer to every creation of a pod.
+  // If set, this is the response to every request to create a pod.
   std::optional<statefulgroup::Answer> no_pods;
-  // The answers to creating a claim, and to changing a revision.
+  // If set, these are the responses to creating a claim and to patching a revision.
   std::optional<statefulgroup::Answer> no_claims;
   std::optional<statefulgroup::Answer> no_revisions;
-  // The answer to every get and list of these resources.
+  // The response to every get and list request for these resources.
   std::map<statefulgroup::Resource, statefulgroup::Answer> no_reads;
   // Changes pods and budgets that are written, as a mutating webhook does.
   std::function<void(Json& pod)> mutation;
   std::function<void(Json& budget)> budget_mutation;
-  std::function<void(Json& pod)> injection;  // only when a pod is created, and also in a dry run
-  // An older CustomResourceDefinition: the API server drops these fields of a group's status.
+  std::function<void(Json& pod)> injection;  // mutates only new pods, including dry runs
+  // The API server drops these fields of a group's status, as it would with an older
+  // CustomResourceDefinition.
   std::vector<std::string> unknown_status_fields;
-  // Why the API server refuses to change the spec of any claim; empty: it accepts changes. The name
-  // of one claim that it never changes.
+  // If `claims_are_fixed` is not empty, the API server refuses every change to a claim's spec with
+  // this message. It always refuses to change the spec of the claim named `fixed_claim`.
   std::string claims_are_fixed;
   std::string fixed_claim;
   // Called before a write is processed. A test can write here first, as a faster client would.
@@ -138,7 +141,7 @@ class SimulatedCluster final : public statefulgroup::ObjectApi {
   using OnWrite = std::function<void(const std::string& verb, const Key& object, const Json& body,
                                      const SimulatedCluster& before)>;
   OnWrite on_write;
-  // Called before drain() deletes a pod that its budget allows to evict.
+  // Called before drain() evicts a pod, if the budget allows the eviction.
   std::function<void(const std::string& pod, const SimulatedCluster& before)> on_drain;
 
  private:
@@ -176,11 +179,11 @@ class SimulatedView final : public statefulgroup::GroupView {
   [[nodiscard]] std::optional<statefulgroup::Observed> observe(
       const std::string& ns, const std::string& name) const override;
   [[nodiscard]] const SimulatedCluster::Objects& objects() const { return *objects_; }
-  // The label kubernetes.io/hostname of nodes where it differs from the name.
+  // Values of the label kubernetes.io/hostname that differ from their node's name.
   std::set<std::string> hosts;
   // Observed nodes, by name.
   std::map<base::Symbol, statefulgroup::ObservedNode> nodes;
-  // What the role probe knows beside SimulatedCluster::reportRole(), by uid of the pod.
+  // Role probe results by pod uid, in addition to those of SimulatedCluster::reportRole().
   std::map<base::Symbol, statefulgroup::ObservedRole> roles;
 
  private:
@@ -190,14 +193,15 @@ class SimulatedView final : public statefulgroup::GroupView {
 class RecordedEvents final : public statefulgroup::EventSink {
  public:
   void record(const kubeapi::StatefulGroup& group, const statefulgroup::GroupEvent& event) override;
-  std::vector<std::string> lines;  // "Normal SuccessfulCreate created pod ..."
+  std::vector<std::string> lines;  // such as "Normal SuccessfulCreate created pod ..."
 };
 
 statefulgroup::Answer failedWith(base::Code code, const std::string& message);
 
 // A complete spec with the defaults of all other fields, merged with `more`.
 Json groupSpec(int shards, int replicas, const Json& more = Json::object());
-// Values for `more`: a container with this image and a podUpdatePolicy; a claim template "data".
+// These build values for `more`. withImage() sets the image and the podUpdatePolicy, and
+// withClaims() adds a claim template named "data".
 Json withImage(const std::string& image, const std::string& policy = "Recreate");
 Json withClaims(Json more = Json::object());
 

@@ -1,4 +1,4 @@
-// Reads JSON objects of the simulated cluster. Private to it. Pure.
+// Pure helpers that read the JSON objects of the simulated cluster.
 #pragma once
 
 #include <algorithm>
@@ -19,12 +19,12 @@ inline bool isTerminatingObject(const Json& object) {
   return object.contains("/metadata/deletionTimestamp"_json_pointer);
 }
 
-// State of a pod that the API does not show is kept in members of the JSON object beside "spec".
+// Pod state that the API does not show is stored under these keys, next to "spec".
 inline constexpr const char* kNodeIsLost = "nodeIsLost";
 inline constexpr const char* kHasLeft = "hasLeft";
-inline constexpr const char* kReportedRole = "reportedRole";  // its agent's answer to a probe
-inline constexpr const char* kHasCrashed = "hasCrashed";      // and has not caught up since
-inline constexpr const char* kSteppedDown = "steppedDown";    // and nobody was elected since
+inline constexpr const char* kReportedRole = "reportedRole";  // the agent's answer to a role probe
+inline constexpr const char* kHasCrashed = "hasCrashed";      // it crashed and has not caught up
+inline constexpr const char* kSteppedDown = "steppedDown";    // no successor has been elected yet
 inline constexpr const char* kOutOfSync = "outOfSync";        // its agent refuses post-restart
 inline constexpr const char* kCutOff = "cutOff";  // no agent of its shard can be reached
 inline bool isOnLostNode(const Json& pod) { return pod.contains(kNodeIsLost); }
@@ -45,7 +45,7 @@ inline bool selects(const Json& budget, const Json& pod) {
   });
 }
 
-// The images and the resources of containers, in their order.
+// These return the images and the resources of the containers, in order.
 inline Json imagesIn(const Json& containers) {
   Json images = Json::array();
   for (const Json& one : containers) images.push_back(one.value("image", ""));

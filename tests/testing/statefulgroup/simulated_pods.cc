@@ -1,4 +1,4 @@
-// SimulatedCluster: what happens to pods.
+// The pod lifecycle of SimulatedCluster.
 #include <utility>
 
 #include "base/text.h"
@@ -254,7 +254,7 @@ void SimulatedCluster::drain(const std::string& pod) {
   const auto faster = std::exchange(on_arrival, nullptr);
   const int writes = writes_;
   evict({Resource::kPods, "ns", pod}, {});
-  writes_ = writes;  // not the operator's
+  writes_ = writes;  // count only the operator's writes
   writes_left_ = writes_left;
   on_write = judge;
   on_arrival = faster;

@@ -1,6 +1,6 @@
-// SimulatedStatefulSets: StatefulSets of a simulated cluster and the controller that works on them.
-// As the real one, it uses whatever claim has the right name. Each has a claim template "data". Not
-// thread safe.
+// SimulatedStatefulSets adds StatefulSets and their controller to a simulated cluster. Like the
+// real controller, it uses any claim that has the expected name. Each StatefulSet has a claim
+// template named "data". Not thread safe.
 #pragma once
 
 #include <string>
@@ -15,10 +15,11 @@ class SimulatedStatefulSets {
 
   explicit SimulatedStatefulSets(SimulatedCluster& cluster) : cluster_(cluster) {}
 
-  // Creates or scales it.
+  // Creates or scales a StatefulSet.
   void put(const std::string& name, int replicas);
   void remove(const std::string& name, Cascade cascade);
-  // What the controller does next about all of them; no invariant of groups judges it.
+  // Runs one step of the controller for every StatefulSet. The InvariantChecker ignores these
+  // writes.
   void reconcile();
 
  private:
@@ -27,11 +28,11 @@ class SimulatedStatefulSets {
   SimulatedCluster& cluster_;
 };
 
-// A pod that mounts the claim; `owner`: its controller, or null.
+// Returns a pod that mounts the claim. `owner` is its controller reference, or null.
 Json podUsing(const std::string& claim, const Json& owner);
-// Of that object, as a controller.
+// Returns an owner reference that makes `object` the controller.
 Json controllerReference(const std::string& kind, const Json& object);
-// Takes the owner with that uid off everything, as the garbage collector does for --cascade=orphan.
+// Removes every owner reference to `uid`, as the garbage collector does for --cascade=orphan.
 void orphanDependents(SimulatedCluster& cluster, const std::string& uid);
 
 }  // namespace stowage::testing

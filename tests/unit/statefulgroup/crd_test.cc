@@ -1,6 +1,6 @@
-// The typed StatefulGroup against its CustomResourceDefinition: the same fields, the same bounds,
-// the same defaults. Samples of all fields are made from the schema, so a field that is added to
-// one side only fails here.
+// Checks that the typed StatefulGroup and its CustomResourceDefinition have the same fields, bounds
+// and defaults. The samples are generated from the schema, so a field that is added to only one of
+// the two fails here.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <yaml-cpp/yaml.h>
@@ -36,7 +36,8 @@ Json toJson(const YAML::Node& node) {
   return number.is_number() ? number : Json(text);
 }
 
-// Fields that are declared to be refused, with the right place in the message, are no fields.
+// Removes the fields that the schema declares only to reject them with a message that names the
+// correct field.
 void dropRefused(Json& schema) {
   const Json::json_pointer rule("/x-kubernetes-validations/0/rule");
   if (schema.contains("properties")) {
@@ -61,8 +62,8 @@ Json schema() {
 }
 Json schemaOf(const char* part) { return schema()["properties"][part]; }
 
-// A value of that schema with every field in it. Both variants differ in every leaf but booleans,
-// so they cannot both be a default.
+// Returns a value that sets every field of the schema. The two variants differ in every leaf except
+// booleans, so at least one of them is not the default.
 Json sample(const Json& schema, int variant) {
   if (schema.contains("enum")) return variant == 0 ? schema["enum"].front() : schema["enum"].back();
   if (schema.contains("x-kubernetes-int-or-string")) return variant == 0 ? Json(5) : Json("7");
@@ -76,7 +77,7 @@ Json sample(const Json& schema, int variant) {
     }
     return variant == 0 ? "a0" : "b1";
   }
-  // What is false is left out.
+  // Booleans are always true, because the encoder omits false.
   if (type == "boolean") return true;
   if (type == "array") return Json::array({sample(schema["items"], variant)});
   Json object = Json::object();
@@ -99,7 +100,7 @@ std::string object(const Json& spec, const Json& status = Json::object()) {
       .dump();
 }
 
-TEST(Crd, TypedSpecHasExactlyItsFields) {
+TEST(Crd, TypedSpecHasExactlyTheFieldsOfTheSchema) {
   Decoder<StatefulGroup> decoder;
   for (const int variant : {0, 1}) {
     const Json spec = sample(schemaOf("spec"), variant);
@@ -110,7 +111,7 @@ TEST(Crd, TypedSpecHasExactlyItsFields) {
   }
 }
 
-TEST(Crd, TypedStatusHasExactlyItsFields) {
+TEST(Crd, TypedStatusHasExactlyTheFieldsOfTheSchema) {
   Decoder<StatefulGroup> decoder;
   for (const int variant : {0, 1}) {
     const Json status = sample(schemaOf("status"), variant);
@@ -120,11 +121,11 @@ TEST(Crd, TypedStatusHasExactlyItsFields) {
   }
 }
 
-// Calls `visit(path, schema)` for every field below.
+// Calls `visit(path, schema)` for the schema and for every nested field.
 void walk(const Json& schema, const Json::json_pointer& path,
           const std::function<void(const Json::json_pointer&, const Json&)>& visit) {
   visit(path, schema);
-  // What is passed on as it is has no bounds of ours.
+  // Stowage sets no bounds on fields that it passes through unchanged.
   const std::string text = path.to_string();
   if (text == "/template" || text.ends_with("/tolerations") || text.ends_with("/0/spec")) return;
   if (text.starts_with("/agent/") && schema["type"] == "object") return;
@@ -159,7 +160,7 @@ TEST(Crd, TheDecoderRefusesValuesOutOfBounds) {
   EXPECT_GT(tried, 150);
 }
 
-// What the API server does with defaults: absent members are added where their parent is there.
+// Applies defaults as the API server does: a missing field is added only if its parent exists.
 Json withDefaults(const Json& schema, Json value) {
   if (value.is_array()) {
     for (Json& item : value) item = withDefaults(schema["items"], item);
@@ -172,12 +173,12 @@ Json withDefaults(const Json& schema, Json value) {
   return value;
 }
 
-TEST(Crd, DefaultsAreThoseOfTheTypedValue) {
+TEST(Crd, SchemaAndTypedSpecHaveTheSameDefaults) {
   const Json pod_template = {{"spec", {{"containers", Json::array({{{"name", "c"}}})}}}};
   const Json hook = {{"http", {{"port", 1}}}};
   const Json key = {{"topologyKey", "k"}};
   const Json specs[] = {{{"template", pod_template}},
-                        // Objects that are there in part.
+                        // This spec sets nested objects only in part.
                         {{"template", pod_template},
                          {"updateStrategy", {{"rollingUpdate", Json::object()}}},
                          {"roleProbe", hook},
@@ -200,7 +201,7 @@ TEST(Crd, EveryFieldIsDescribed) {
   for (const char* part : {"spec", "status"}) {
     walk(schemaOf(part), Json::json_pointer(), [&](const auto& path, const Json& schema) {
       const std::string text = path.to_string();
-      if (text.ends_with("/0")) return;  // items: their list is described
+      if (text.ends_with("/0")) return;  // the list carries the description of its items
       EXPECT_FALSE(schema.value("description", "").empty()) << part << text;
     });
   }

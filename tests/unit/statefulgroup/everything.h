@@ -1,4 +1,4 @@
-// A spec that uses everything that is rendered.
+// A spec that sets every field that affects the rendered objects.
 #pragma once
 
 namespace stowage::statefulgroup {

@@ -1,6 +1,6 @@
-// Golden files of tests/golden/statefulgroup: what is rendered, for people to read. With
-// STOWAGE_UPDATE_GOLDEN=1 in the environment a test writes them instead of comparing. What a render
-// version makes pods run or require must never change, so such a difference is a bug.
+// Compares rendered objects with the golden files in tests/golden/statefulgroup. With
+// STOWAGE_UPDATE_GOLDEN=1 in the environment, a test writes the files instead. Within one render
+// version, what pods run or require must never change, so such a difference is a bug.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -14,7 +14,7 @@ namespace stowage::statefulgroup {
 
 using Json = nlohmann::json;
 
-// Group "db" of namespace "ns" and uid "u-1", from the text of its spec.
+// Decodes `spec` into a group named "db", with namespace "ns" and uid "u-1".
 inline kubeapi::StatefulGroup groupFromText(const std::string& spec) {
   kubeapi::Decoder<kubeapi::StatefulGroup> decoder;
   const auto group = decoder.object(
@@ -27,7 +27,7 @@ inline Json minimalSpec() {
   return {{"template", {{"spec", {{"containers", {{{"name", "main"}, {"image", "x:1"}}}}}}}}};
 }
 
-// The minimal spec, changed by an RFC 7386 patch.
+// Returns a group with the minimal spec, changed by an RFC 7386 merge patch.
 inline kubeapi::StatefulGroup groupWith(const Json& patch = Json::object()) {
   Json spec = minimalSpec();
   spec.merge_patch(patch);

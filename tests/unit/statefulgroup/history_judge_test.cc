@@ -17,8 +17,8 @@ using ::testing::IsEmpty;
 
 class HistoryJudgeTest : public ::testing::Test {
  protected:
-  // A group of three available members with claims, at its first revision. `actions`: what the
-  // operator has deleted and changed.
+  // Starts with a group of three available members with claims, at its first revision. `actions`
+  // lists what the operator has deleted and changed.
   explicit HistoryJudgeTest(OperatorActions actions = {{"p0", "p1", "p2", "p3", "p4", "c0", "c1",
                                                         "c2"},
                                                        {"p0/1", "p1/1", "p2/1", "p3/1", "p4/1"}})
@@ -73,7 +73,7 @@ class HistoryJudgeTest : public ::testing::Test {
     pod["status"]["conditions"][0]["status"] = "False";
     return pod;
   }
-  // The same pod, changed in place, and as ready as before.
+  // Returns the pod after an in-place update. The pod is still ready.
   static Json changed(int ordinal, const char* image = "x:2") {
     Json next = pod(ordinal);
     next["metadata"]["resourceVersion"] = "2";
@@ -81,7 +81,7 @@ class HistoryJudgeTest : public ::testing::Test {
     next["spec"]["containers"][0]["image"] = image;
     return next;
   }
-  // Its node has done it.
+  // Returns the pod after the kubelet has restarted its container.
   static Json restarted(Json pod) {
     pod["status"]["containerStatuses"][0] = {
         {"name", "main"}, {"containerID", "c1"}, {"restartCount", 1}};
@@ -99,7 +99,7 @@ class HistoryJudgeTest : public ::testing::Test {
     group_["metadata"]["generation"] = group_["metadata"]["generation"].get<int>() + 1;
     put("statefulgroups", group_);
   }
-  // The operator has seen what its group says now.
+  // Records that the operator has observed the current spec.
   void seen() {
     group_["status"]["observedGeneration"] = group_["metadata"]["generation"];
     put("statefulgroups", group_);
@@ -116,7 +116,7 @@ class HistoryJudgeTest : public ::testing::Test {
   HistoryJudge judge_;
 };
 
-TEST_F(HistoryJudgeTest, AnUpdateOfOneMemberAfterAnotherIsFine) {
+TEST_F(HistoryJudgeTest, AllowsRecreatingMembersOneAtATime) {
   newRevision();
   for (int i = 2; i >= 0; --i) {
     Json going = pod(i);
@@ -152,7 +152,7 @@ TEST_F(HistoryJudgeTest, AllowsTheDeletionOfAnUnreadyMember) {
   EXPECT_THAT(judge_.violations(), IsEmpty());
 }
 
-TEST_F(HistoryJudgeTest, AnUpdateInPlaceOfOneMemberAfterAnotherIsFine) {
+TEST_F(HistoryJudgeTest, AllowsInPlaceUpdatesOfOneMemberAtATime) {
   newRevision();
   for (int i = 2; i >= 0; --i) {
     put("pods", changed(i));
@@ -162,7 +162,7 @@ TEST_F(HistoryJudgeTest, AnUpdateInPlaceOfOneMemberAfterAnotherIsFine) {
   EXPECT_THAT(judge_.violations(), IsEmpty());
 }
 
-// The API server has taken the change, and the pod looks as ready as before.
+// The API server has accepted the update, but the pod still reports that it is ready.
 TEST_F(HistoryJudgeTest, CountsARestartedMemberAsUnavailableUntilItIsReady) {
   newRevision();
   put("pods", changed(2));
@@ -190,7 +190,7 @@ TEST_F(HistoryJudgeTest, AllowsChangesThatRestartNoContainer) {
   resized["spec"]["containers"][0]["resources"]["requests"]["cpu"] = "2";
   put("pods", resized);
   EXPECT_THAT(judge_.violations(), IsEmpty());
-  // Unless the container says that it has to be.
+  // With this resizePolicy, the same resize restarts the container.
   put("pods", pod(2));
   resized["spec"]["containers"][0]["resizePolicy"] =
       Json::array({{{"resourceName", "cpu"}, {"restartPolicy", "RestartContainer"}}});
@@ -206,7 +206,8 @@ TEST_F(HistoryJudgeTest, IgnoresChangesByOtherClients) {
   EXPECT_THAT(judge.violations(), IsEmpty());
 }
 
-// A shard of five of that spec, of which so many are away: whether another may go.
+// maySpareOne() returns whether another member may be deleted while `away` members are unready. The
+// shard has five members unless the spec says otherwise.
 class HistoryJudgeFloors : public HistoryJudgeTest {
  protected:
   bool maySpareOne(Json spec, int away) {
@@ -223,14 +224,14 @@ class HistoryJudgeFloors : public HistoryJudgeTest {
   }
 };
 
-TEST_F(HistoryJudgeFloors, AMajorityUnlessTheSpecWantsMore) {
+TEST_F(HistoryJudgeFloors, RequireAMajorityUnlessMinHealthyIsHigher) {
   EXPECT_TRUE(maySpareOne(Json::object(), 1));
   EXPECT_FALSE(maySpareOne(Json::object(), 2));
   EXPECT_TRUE(maySpareOne({{"consensus", {{"minHealthy", 4}}}}, 0));
   EXPECT_FALSE(maySpareOne({{"consensus", {{"minHealthy", 4}}}}, 1));
 }
 
-TEST_F(HistoryJudgeFloors, AreAllButOneWithAPrimaryOrWithoutConsensus) {
+TEST_F(HistoryJudgeFloors, RequireAllButOneMemberWithAPrimaryOrWithoutConsensus) {
   for (const char* type : {"PrimaryReplica", "None"}) {
     EXPECT_TRUE(maySpareOne({{"consensus", {{"type", type}}}}, 0)) << type;
     EXPECT_FALSE(maySpareOne({{"consensus", {{"type", type}}}}, 1)) << type;
@@ -242,7 +243,7 @@ TEST_F(HistoryJudgeFloors, AreRaisedByMinAvailable) {
     return {{"budget", "MinAvailable"}, {"minAvailable", count}};
   };
   EXPECT_FALSE(maySpareOne({{"disruption", at_least(4)}}, 1));
-  EXPECT_FALSE(maySpareOne({{"disruption", at_least(1)}}, 2));  // the quorum is needed all the same
+  EXPECT_FALSE(maySpareOne({{"disruption", at_least(1)}}, 2));  // a quorum is still required
   EXPECT_FALSE(maySpareOne({{"disruption", {{"budget", "None"}}}}, 2));
   EXPECT_FALSE(maySpareOne({{"replicas", 2}}, 0));
   EXPECT_TRUE(maySpareOne({{"replicas", 2}, {"disruption", at_least(1)}}, 0));
@@ -250,8 +251,8 @@ TEST_F(HistoryJudgeFloors, AreRaisedByMinAvailable) {
 
 TEST_F(HistoryJudgeFloors, LearnersDoNotCount) {
   const Json three = {{"consensus", {{"voters", 3}}}};
-  EXPECT_TRUE(maySpareOne(three, 1));   // the last has no vote
-  EXPECT_FALSE(maySpareOne(three, 2));  // 0 and 1 of three voters
+  EXPECT_TRUE(maySpareOne(three, 1));   // the deleted member is a learner
+  EXPECT_FALSE(maySpareOne(three, 2));  // members 0 and 1 are two of the three voters
 }
 
 TEST_F(HistoryJudgeTest, DoesNotCountObserversAsAvailableVoters) {
@@ -288,11 +289,11 @@ TEST_F(HistoryJudgeTest, IgnoresDeletionsByOtherClients) {
   EXPECT_THAT(judge.violations(), IsEmpty());
 }
 
-// None of it is the operator's.
+// In these histories, the operator deletes and changes nothing.
 class HistoryJudgeDrains : public HistoryJudgeTest {
  protected:
   HistoryJudgeDrains() : HistoryJudgeTest(OperatorActions()) {}
-  // As the API server does it.
+  // Evicts a pod as the API server does: adds the condition, then deletes the pod.
   void drain(Json pod) {
     pod["status"]["conditions"].push_back(
         {{"type", "DisruptionTarget"}, {"status", "True"}, {"reason", "EvictionByEvictionAPI"}});
@@ -301,7 +302,7 @@ class HistoryJudgeDrains : public HistoryJudgeTest {
   }
 };
 
-TEST_F(HistoryJudgeDrains, OfAMemberThatTheShardCanSpareAreAllowed) {
+TEST_F(HistoryJudgeDrains, AllowsEvictingAMemberThatTheShardCanSpare) {
   drain(pod(1));
   EXPECT_THAT(judge_.violations(), IsEmpty());
   EXPECT_THAT(judge_.evicted(), ElementsAre("db-0-1"));
@@ -310,21 +311,22 @@ TEST_F(HistoryJudgeDrains, OfAMemberThatTheShardCanSpareAreAllowed) {
   EXPECT_THAT(judge_.violations(), IsEmpty());
 }
 
-TEST_F(HistoryJudgeDrains, ThatBreakTheQuorumAreReported) {
+TEST_F(HistoryJudgeDrains, ReportsAnEvictionThatBreaksTheQuorum) {
   put("pods", unready(pod(0)));
   drain(pod(1));
   EXPECT_THAT(judge_.violations(),
               ElementsAre(HasSubstr("db-0-1 drained: 1 of 3 would serve instead of 2")));
 }
 
-TEST_F(HistoryJudgeDrains, OfUnreadyMembersAreAllowed) {
+TEST_F(HistoryJudgeDrains, AllowsEvictingAnUnreadyMember) {
   put("pods", unready(pod(0)));
   drain(unready(pod(1)));
   EXPECT_THAT(judge_.violations(), IsEmpty());
 }
 
-// One of four has left, and its pod is there still: the others are three, and one may go.
-TEST_F(HistoryJudgeDrains, DoNotCountFormerMembers) {
+// One of four members has left, but its pod still exists. One of the remaining three may be
+// evicted.
+TEST_F(HistoryJudgeDrains, DoesNotCountFormerMembers) {
   Json left = unready(pod(3));
   left["metadata"]["annotations"] = {{"stowage.dev/request", "leave 1"},
                                      {"stowage.dev/answer", "done 1"}};
@@ -333,7 +335,7 @@ TEST_F(HistoryJudgeDrains, DoNotCountFormerMembers) {
   EXPECT_THAT(judge_.violations(), IsEmpty());
 }
 
-TEST_F(HistoryJudgeDrains, AreRefusedOnlyByBudgetsInForce) {
+TEST_F(HistoryJudgeDrains, ReportsEvictionsOnlyWhileABudgetApplies) {
   const auto may_take_all = [&](const Json& spec, bool is_seen) {
     change(spec);
     if (is_seen) seen();
@@ -364,7 +366,7 @@ TEST_F(HistoryJudgeTest, ReportsTheRemovalOfAWantedMember) {
 }
 
 // The operator cannot act on a spec that it has not seen yet.
-TEST_F(HistoryJudgeTest, AllowsActionsBySpecsThatHaveJustChanged) {
+TEST_F(HistoryJudgeTest, AllowsActionsThatFollowThePreviousSpec) {
   change({{"replicas", 1}});
   seen();
   change({{"replicas", 3}});
@@ -395,7 +397,7 @@ TEST_F(HistoryJudgeTest, ReportsTwoPodsWithOneIdentityOrOneClaim) {
   EXPECT_THAT(judge_.violations(), ::testing::Contains(HasSubstr("twice")));
 }
 
-TEST_F(HistoryJudgeTest, ReportsDeletedClaimsWithoutConsent) {
+TEST_F(HistoryJudgeTest, ReportsDeletedClaimsThatTheSpecRetains) {
   gone("persistentvolumeclaims", claim(2));
   EXPECT_THAT(judge_.violations(), ElementsAre(HasSubstr("data-2 deleted: its member is wanted")));
   change({{"replicas", 1}});
@@ -420,11 +422,11 @@ TEST_F(HistoryJudgeTest, AllowsDeletedClaimsOfLostVolumesWithVolumeLossReplace) 
   put("persistentvolumeclaims", lost);
   gone("persistentvolumeclaims", lost);
   EXPECT_THAT(judge_.violations(), IsEmpty());
-  gone("persistentvolumeclaims", claim(2));  // that one was there
+  gone("persistentvolumeclaims", claim(2));  // this claim's volume was not lost
   EXPECT_THAT(judge_.violations(), ElementsAre(HasSubstr("data-2 deleted: its member is wanted")));
 }
 
-TEST_F(HistoryJudgeTest, JudgesByTheLastSeenGroupDuringAGap) {
+TEST_F(HistoryJudgeTest, UsesTheLastSeenGroupWhileItsWatchIsInterrupted) {
   newRevision();
   judge_.see({0, Kind::kLost, "statefulgroups", {}});
   gone("pods", pod(2));
@@ -433,10 +435,10 @@ TEST_F(HistoryJudgeTest, JudgesByTheLastSeenGroupDuringAGap) {
   EXPECT_EQ(judge_.violations().size(), 1U);
 }
 
-TEST_F(HistoryJudgeTest, AssumesNothingAboutPodsAfterAGap) {
+TEST_F(HistoryJudgeTest, ForgetsPodsWhenTheirWatchIsInterrupted) {
   judge_.see({0, Kind::kLost, "pods", {}});
   put("pods", pod(0, "anew"));
-  gone("pods", pod(1));  // gone before, for all that is known
+  gone("pods", pod(1));  // it may have been deleted during the interruption
   EXPECT_THAT(judge_.violations(), IsEmpty());
 }
 

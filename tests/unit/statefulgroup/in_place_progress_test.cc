@@ -53,20 +53,22 @@ TEST(InPlaceProgress, AContainerHasRestartedWhenItsIdChanges) {
   EXPECT_THAT(imageChange(same).what, HasSubstr("container c has not been restarted"));
   EXPECT_EQ(kind(R"({"name":"c","containerID":"c2","imageID":"i2","restartCount":3})"),
             Kind::kSettled);
-  // The same image under another name, and a node that counts restarts from zero again.
+  // A restart also counts if the image ID stays the same, or if the node has reset the restart
+  // count.
   EXPECT_EQ(kind(R"({"name":"c","containerID":"c2","imageID":"i1","restartCount":2})"),
             Kind::kSettled);
   EXPECT_EQ(kind(R"({"name":"c","containerID":"c1","imageID":"i1","restartCount":3})"),
             Kind::kSettled);
   // The status does not list the container.
   EXPECT_EQ(kind(R"({"name":"other","containerID":"c2"})"), Kind::kRestarting);
-  // A sidecar.
+  // The container is a sidecar.
   EXPECT_EQ(
       imageChange("", 0, R"(,"initContainerStatuses":[{"name":"c","containerID":"c9"}])").kind,
       Kind::kSettled);
 }
 
-// Changed, and changed back before the node looked: it will never be restarted.
+// The image was changed and changed back before the kubelet noticed, so the container never
+// restarts.
 TEST(InPlaceProgress, AContainerThatAlreadyHasItsImageIsNotRestarted) {
   const auto changedBack = [](const char* made_of, const char* more) {
     return inPlaceProgressOf(
@@ -78,11 +80,12 @@ TEST(InPlaceProgress, AContainerThatAlreadyHasItsImageIsNotRestarted) {
   EXPECT_EQ(changedBack("db:1", R"(,"observedGeneration":3)"), Kind::kSettled);
   EXPECT_EQ(changedBack("db:1", ""), Kind::kSettled);
   EXPECT_EQ(changedBack("db:2", R"(,"observedGeneration":3)"), Kind::kRestarting);
-  // The node may be at the change before, and about to restart it.
+  // The kubelet may still be applying the previous change, which restarts the container.
   EXPECT_EQ(changedBack("db:1", R"(,"observedGeneration":2)"), Kind::kRestarting);
 }
 
-// The condition of a pod without a readiness probe need not have changed.
+// A pod without a readiness probe may stay Ready during the restart, so the time of that condition
+// cannot be used.
 TEST(InPlaceProgress, MinReadySecondsCountFromTheRestart) {
   const char* restarted =
       R"({"name":"c","containerID":"c2","state":{"running":{"startedAt":"2026-01-02T00:00:55Z"}}})";
@@ -104,7 +107,7 @@ TEST(InPlaceProgress, AResizeIsCompleteWhenTheNodeReportsIt) {
   const char* done = R"({"name":"c","resources":{"requests":{"cpu":"1000m","memory":"1024Mi"}}})";
   EXPECT_EQ(resize(old).kind, Kind::kResizing);
   EXPECT_EQ(resize(done).kind, Kind::kSettled);
-  // A node that does not report resources.
+  // The node does not report the container's resources.
   EXPECT_EQ(resize(R"({"name":"c"})").kind, Kind::kSettled);
   EXPECT_EQ(resize(done, condition("PodResizeInProgress", "Error")).kind, Kind::kResizing);
   EXPECT_EQ(resize(old, condition("PodResizePending", "Deferred")).kind, Kind::kDeferred);
@@ -113,7 +116,7 @@ TEST(InPlaceProgress, AResizeIsCompleteWhenTheNodeReportsIt) {
   EXPECT_THAT(never.what, HasSubstr("says the node"));
 }
 
-TEST(InPlaceProgress, OtherOperationsHaveNothingToSettle) {
+TEST(InPlaceProgress, OperationsThatAreNotInPlaceCountAsSettled) {
   EXPECT_EQ(
       inPlaceProgressOf(pod(""), operation(OperationKind::kUpdate, {{"c", "c1", "", 0}}), 0, kNow)
           .kind,

@@ -28,7 +28,7 @@ TEST(Names, ShardedNamesCarryShardAndOrdinal) {
   EXPECT_EQ(names.revision("x2f"), "db-x2f");
 }
 
-TEST(Names, StatefulSetNamesAreThoseOfAStatefulSet) {
+TEST(Names, StatefulSetNamingGivesTheNamesOfAStatefulSet) {
   kubeapi::StatefulGroup group = groupNamed("db", false);
   EXPECT_EQ(Names(group).pod({0, 2}), "db-2");
   EXPECT_EQ(Names(group).claim("data", {0, 2}), "data-db-2");
@@ -38,7 +38,7 @@ TEST(Names, StatefulSetNamesAreThoseOfAStatefulSet) {
   EXPECT_EQ(Names(group).clientService(0), "db-0-client");
 }
 
-TEST(Names, OfOtherPodsAreNoMembers) {
+TEST(Names, NamesOfUnrelatedPodsAreNotParsedAsMembers) {
   const Names sharded(groupNamed("db"));
   for (const char* name : {"db", "db-", "db-1", "db-1-", "db-1-a", "db-01-1", "db-1-01", "db-1-2-3",
                            "dbx-1-2", "db--1-2", "db-1--2", "db-1-123456", "db-a-1"}) {
@@ -61,15 +61,16 @@ std::string anyGroupName() {
   return name;
 }
 
-RC_GTEST_PROP(Names, OfPodsReadBack, ()) {
+RC_GTEST_PROP(Names, PodNamesParseBackToTheirReplica, ()) {
   const bool sharded = *rc::gen::arbitrary<bool>();
   const Names names(groupNamed(anyGroupName(), sharded));
   const Replica replica{sharded ? *rc::gen::inRange(0, 256) : 0, *rc::gen::inRange(0, 10'162)};
   RC_ASSERT(names.replicaOf(names.pod(replica)) == replica);
 }
 
-// Services are the kind with most names: no two groups in a namespace want the same one.
-RC_GTEST_PROP(Names, OfTwoShardedGroupsNeverMeet, ()) {
+// Two groups in a namespace never need the same Service name. Services have more name patterns than
+// any other kind.
+RC_GTEST_PROP(Names, TwoShardedGroupsNeverShareAName, ()) {
   const std::string first = anyGroupName();
   const std::string second = anyGroupName();
   RC_PRE(first != second);

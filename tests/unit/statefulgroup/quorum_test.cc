@@ -42,7 +42,7 @@ TEST(Floor, FollowsTheTypeOfConsensus) {
   EXPECT_EQ(floorOf(specOf(3), 0), 0);
 }
 
-TEST(Floor, IsRaisedAndNotLowered) {
+TEST(Floor, MinHealthyAndMinAvailableRaiseItButNeverLowerIt) {
   Spec spec = specOf(5);
   spec.consensus.min_healthy = 4;
   EXPECT_EQ(floorOf(spec, 5), 4);
@@ -56,7 +56,7 @@ TEST(Floor, IsRaisedAndNotLowered) {
   EXPECT_EQ(floorOf(spec, 5), 4);
 }
 
-TEST(Floor, OfTwoVotersOneMayBeMissingWithConsent) {
+TEST(Floor, OneOfTwoVotersMayBeMissingIfMinAvailableAllowsIt) {
   Spec spec = specOf(2);
   EXPECT_EQ(floorOf(spec, 2), 2);
   spec.disruption.budget = BudgetType::kMinAvailable;
@@ -64,7 +64,7 @@ TEST(Floor, OfTwoVotersOneMayBeMissingWithConsent) {
   EXPECT_EQ(floorOf(spec, 2), 1);
 }
 
-TEST(Floor, OfTheOnlyVoterIsItself) {
+TEST(Floor, ASingleVoterMustStayUnlessSingleReplicaIsAllow) {
   Spec spec = specOf(1);
   EXPECT_EQ(floorOf(spec, 1), 1);
   EXPECT_EQ(minAvailable(spec, {}), 1);
@@ -73,20 +73,21 @@ TEST(Floor, OfTheOnlyVoterIsItself) {
   EXPECT_EQ(minAvailable(spec, {}), std::nullopt);
 }
 
-TEST(Budget, CountsLearnersAsIfAllMissingPodsWereVoters) {
+TEST(Budget, AssumesThatEveryMissingPodIsAVoter) {
   Spec spec = specOf(5);
   spec.consensus.voters = 3;
-  // Two of five pods are learners; one missing pod may be a voter, two may be too many.
+  // Two of the five pods are learners. Only one pod may be missing, because two missing pods could
+  // both be voters.
   EXPECT_EQ(minAvailable(spec, {}), 4);
 }
 
-// The budget of three members that become five, and three again, never falls below the minimum of
-// the existing members (etcd-io/etcd-operator#399).
+// While three members are scaled to five and back, the budget never falls below the minimum for the
+// existing members (etcd-io/etcd-operator#399).
 TEST(Budget, DoesNotShrinkWithTheExistingPods) {
   const Spec three = specOf(3);
   EXPECT_EQ(minAvailable(three, {3, 3, 3}), 2);
   EXPECT_EQ(minAvailable(three, {3, 3, 1}), 2);
-  EXPECT_EQ(minAvailable(three, {3, 4, 4}), 3);  // a learner beside them
+  EXPECT_EQ(minAvailable(three, {3, 4, 4}), 3);  // three voters and a learner
   const Spec five = specOf(5);
   EXPECT_EQ(minAvailable(five, {3, 3, 3}), 4);
   EXPECT_EQ(minAvailable(five, {4, 4, 4}), 4);
@@ -95,7 +96,7 @@ TEST(Budget, DoesNotShrinkWithTheExistingPods) {
   EXPECT_EQ(minAvailable(three, {4, 4, 5}), 4);
 }
 
-TEST(Budget, NoneIsNone) {
+TEST(Budget, IsAbsentWithBudgetNoneOrWithoutReplicas) {
   Spec spec = specOf(3);
   spec.disruption.budget = BudgetType::kNone;
   EXPECT_EQ(minAvailable(spec, {3, 3, 3}), std::nullopt);
@@ -126,16 +127,16 @@ RC_GTEST_PROP(Floor, KeepsAQuorumAndIsReachable, ()) {
   RC_ASSERT(floor >= 1);
 }
 
-// Whatever pods are missing within the budget: the voters that are there and those that are wanted
-// keep their floor.
-RC_GTEST_PROP(Budget, WhatItAllowsLeavesTheFloor, ()) {
+// Whichever pods the budget allows to be missing, both the current and the desired voters keep
+// their minimum.
+RC_GTEST_PROP(Budget, AllowedDisruptionsKeepTheMinimumOfVoters, ()) {
   const Spec spec = anySpec();
   const int voters = *rc::gen::inRange(2, 12);
   const ShardSize seen{voters, voters + *rc::gen::inRange(0, 4), *rc::gen::inRange(0, 16)};
   const auto budget = minAvailable(spec, seen);
   RC_PRE(budget.has_value());
   const int pods = std::max(seen.members, seen.pods);
-  // As many unavailable pods as the budget lets happen, all of them voters.
+  // In the worst case, as many pods are unavailable as the budget allows, and all are voters.
   const int missing = std::max(0, pods - *budget);
   RC_ASSERT(voters - missing >= floorOf(spec, voters));
   if (wantedVoters(spec) > 1 && pods >= spec.replicas) {
@@ -143,16 +144,18 @@ RC_GTEST_PROP(Budget, WhatItAllowsLeavesTheFloor, ()) {
   }
 }
 
-// A shard that is to have one member, which may go, has three until two have left.
+// The shard is scaled from three members to one, which may be evicted. It needs a budget until the
+// other two have left.
 TEST(Budget, StaysWhileMoreThanOneMemberExists) {
   Spec spec = specOf(1);
   spec.disruption.single_replica = kubeapi::group::SingleReplica::kAllow;
-  // When one has left, and its pod is there for another moment, two vote, and neither may go.
+  // After one member has left, its pod exists briefly. The two remaining voters must both stay.
   EXPECT_EQ(minAvailable(spec, {3, 3, 3}), 3);
   EXPECT_EQ(minAvailable(spec, {1, 1, 1}), std::nullopt);
 }
 
-// Two of five have no vote: three that must stay are one voter, and the quorum is more.
+// Two of the five members are learners. Three available pods could include only one voter, which is
+// less than a quorum.
 TEST(Budget, IncludesLearnersAmongTheAvailablePods) {
   Spec spec = specOf(5);
   spec.consensus.voters = 3;
@@ -160,7 +163,7 @@ TEST(Budget, IncludesLearnersAmongTheAvailablePods) {
   spec.disruption.min_available = 3;
   EXPECT_EQ(floorOf(spec, 3), 2);
   EXPECT_EQ(minAvailable(spec, {3, 5, 5}), 4);
-  // Of two voters one stays in any case.
+  // At least one of two voters always stays.
   spec = specOf(3);
   spec.consensus.voters = 2;
   spec.disruption.budget = kubeapi::group::BudgetType::kMinAvailable;
@@ -175,7 +178,8 @@ RC_GTEST_PROP(Budget, IsRaisedBeforeAStepAndLoweredAfterIt, ()) {
   const int to = *rc::gen::inRange(1, 5) * 2 + 1;
   const Spec spec = specOf(to);
   ShardSize now{from, from, from};
-  // A member comes as a learner with its pod and is promoted, or leaves and then loses its pod.
+  // A new member joins as a learner, gets a pod and is promoted. A removed member leaves the
+  // consensus and then loses its pod.
   const auto step = [&](ShardSize next) {
     const int published = *minAvailable(spec, now);
     for (const ShardSize& at : {now, next}) {

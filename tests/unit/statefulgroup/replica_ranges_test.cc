@@ -17,7 +17,7 @@ TEST(ReplicaRanges, AreShortForLargeGroups) {
   EXPECT_EQ(replicaRanges(replicas), "0-255/0-98");
 }
 
-TEST(ReplicaRanges, ContainWhatTheyWereMadeFrom) {
+TEST(ReplicaRanges, ContainExactlyTheEncodedReplicas) {
   const std::vector<Replica> replicas = {{0, 0}, {0, 1}, {0, 3}, {1, 0}, {1, 1},
                                          {1, 3}, {2, 7}, {4, 7}, {4, 9}, {4, 10}};
   const std::string text = replicaRanges(replicas);
@@ -32,7 +32,7 @@ TEST(ReplicaRanges, ContainWhatTheyWereMadeFrom) {
   }
 }
 
-// Users with rights to the status may write anything there.
+// Users who may write the status can put anything there.
 TEST(ReplicaRanges, IgnoreMalformedParts) {
   for (const char* text : {"", " ", "/", "0", "0/", "-/-", "x/0", "0/x", "1,2/0", "0-x/0", "9-0/0"})
     EXPECT_FALSE(ReplicaRanges(text).contains({0, 0})) << text;

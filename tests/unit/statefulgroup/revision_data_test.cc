@@ -1,4 +1,4 @@
-// What makes two specs the same revision, and what makes them two.
+// Tests which differences between two specs result in a new revision.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
@@ -13,14 +13,14 @@ namespace {
 
 std::string dataWith(const Json& patch = Json::object()) { return revisionData(groupWith(patch)); }
 Json inPod(const Json& patch) { return {{"template", {{"spec", patch}}}}; }
-// The one container of the template, with these members.
+// Returns a patch that sets these fields in the template's only container.
 Json inContainer(Json members) {
   members["name"] = "main";
   members["image"] = "x:1";
   return inPod({{"containers", Json::array({members})}});
 }
 
-TEST(RevisionData, NeverChanges) {
+TEST(RevisionData, MatchesItsFixedEncoding) {
   const kubeapi::StatefulGroup group = groupFromText(R"({
     "template": {"metadata": {"labels": {"b": "2", "a": "1"}, "annotations": {}},
       "spec": {"nodeSelector": {}, "restartPolicy": "Always", "hostname": "h",
@@ -113,7 +113,7 @@ TEST(RevisionData, ChangesWithEveryFieldThatPodsAreRenderedFrom) {
 
 TEST(RevisionData, TreatsEmptyFieldsAsAbsentWhereTheyMeanTheSame) {
   const std::string plain = dataWith();
-  // RFC 7386 cannot set a null; these texts are specs as they are.
+  // An RFC 7386 patch cannot set a null, so these specs are written as text.
   const auto pod = [](const std::string& members) {
     return revisionData(groupFromText(
         R"({"template":{"spec":{"containers":[{"name":"main","image":"x:1"}])" + members + "}}}"));
@@ -146,7 +146,8 @@ TEST(RevisionData, KeepsEmptyFieldsThatHaveAMeaning) {
                R"({"topologyKey":"z")" +
                members + "}]}}");
   };
-  // All namespaces, or the pod's own; no pod, or every pod.
+  // An empty selector matches all namespaces or pods. An absent one means the pod's own namespace,
+  // or no pod.
   EXPECT_NE(term(""), term(R"(,"namespaceSelector":{})"));
   EXPECT_NE(term(""), term(R"(,"labelSelector":{})"));
   EXPECT_NE(term(R"(,"labelSelector":null)"), term(R"(,"labelSelector":{})"));
@@ -154,10 +155,11 @@ TEST(RevisionData, KeepsEmptyFieldsThatHaveAMeaning) {
     return pod(R"(,"volumes":[{"name":"v")" + members + "}]");
   };
   EXPECT_NE(volume(""), volume(R"(,"emptyDir":{})"));
-  // A map's null is an empty text, which a node must have.
+  // A null in a map becomes an empty string, which the node's label must then match.
   EXPECT_NE(pod(R"(,"nodeSelector":{"a":null})"), pod(""));
   EXPECT_NE(pod(R"(,"resources":{})"), pod(""));
-  EXPECT_NE(pod(R"(,"overhead":{})"), pod(""));  // refused without a RuntimeClass that says so
+  // Refused unless the RuntimeClass has that overhead.
+  EXPECT_NE(pod(R"(,"overhead":{})"), pod(""));
   EXPECT_NE(dataWith(inContainer({{"securityContext", Json::object()}})), dataWith());
 }
 
@@ -196,7 +198,7 @@ RC_GTEST_PROP(CanonicalQuantity, DependsOnTheValueAlone, ()) {
   RC_ASSERT(*kubeapi::Quantity::parse(canonicalQuantity(a)) == *kubeapi::Quantity::parse(a));
 }
 
-// Any JSON, small.
+// Returns a small random JSON value.
 Json anyValue(int depth) {
   const int kind = *rc::gen::inRange(0, depth > 0 ? 7 : 5);
   switch (kind) {
@@ -226,7 +228,7 @@ Json anyValue(int depth) {
   }
 }
 
-// The same value with members in any order and spaces anywhere.
+// Serializes the value with its keys in random order and with random whitespace.
 std::string scrambled(const Json& value) {
   const auto space = [] { return *rc::gen::element<std::string>("", "", " ", "\n\t"); };
   if (value.is_array()) {
@@ -249,7 +251,7 @@ std::string scrambled(const Json& value) {
   return "{" + fmt::format("{}", fmt::join(members, ",")) + "}";
 }
 
-RC_GTEST_PROP(RevisionData, KnowsNoOrderOfMembersAndNoSpaces, ()) {
+RC_GTEST_PROP(RevisionData, IgnoresKeyOrderAndWhitespace, ()) {
   Json spec = minimalSpec();
   for (const char* member : {"nodeSelector", "affinity", "volumes", "tolerations"}) {
     spec["template"]["spec"][member] = anyValue(3);
@@ -257,23 +259,24 @@ RC_GTEST_PROP(RevisionData, KnowsNoOrderOfMembersAndNoSpaces, ()) {
   spec["template"]["spec"]["containers"][0]["resources"] = anyValue(3);
   const std::string data = revisionData(groupFromText(spec.dump()));
   RC_ASSERT(revisionData(groupFromText(scrambled(spec))) == data);
-  // And it is a fixed point: read back, it is the same.
+  // Parsing and encoding the data again must not change it.
   const auto revision = Revision::fromData("db-r", 1, data);
   RC_ASSERT(revision.has_value());
   RC_ASSERT(revision->data() == data);
   RC_ASSERT(canonicalTemplate(Json::parse(data)["template"]) == Json::parse(data)["template"]);
 }
 
-TEST(RevisionHash, NeverChangesForAnySpec) {
-  // These name objects in clusters. They never change.
-  // XXH64 of nothing is 0xEF46DB3751D8E999.
+TEST(RevisionHash, MatchesItsFixedValues) {
+  // These hashes are part of object names in clusters, so they must never change. XXH64 of the
+  // empty string is 0xEF46DB3751D8E999.
   EXPECT_EQ(revisionHash("", 0), "fslngxfhv6");
   EXPECT_EQ(revisionHash(R"({"renderVersion":1})", 0), "j8k5fwb84n");
   EXPECT_EQ(revisionHash(R"({"renderVersion":1})", 1), "l68dpp96v7");
   EXPECT_EQ(revisionHash(dataWith(), 0), "95f7vflxf5");
 }
 
-RC_GTEST_PROP(RevisionHash, FitsIntoNamesAndSeparates, (std::string a, std::string b)) {
+RC_GTEST_PROP(RevisionHash, IsValidInNamesAndDiffersForDifferentData,
+              (std::string a, std::string b)) {
   const std::string hash = revisionHash(a, 0);
   RC_ASSERT(hash.size() == 10U);
   RC_ASSERT(hash.find_first_not_of("bcdfghjklmnpqrstvwxz2456789") == std::string::npos);

@@ -36,7 +36,7 @@ ControllerRevisionPtr stored(const std::string& image, std::int64_t number) {
 }
 
 TEST(Revision, ReadsDataThatTheApiServerHasReformatted) {
-  // Members in any order, and signs escaped as Go's encoder does.
+  // The keys are in another order, and characters are escaped as Go's JSON encoder does it.
   const auto revision = Revision::parse(
       *object("db-x", 3,
               R"({"template":{"spec":{"x":"\u003c"}},"renderVersion":1,"claims":["data","wal"]})"));
@@ -49,7 +49,7 @@ TEST(Revision, ReadsDataThatTheApiServerHasReformatted) {
             R"({"claims":["data","wal"],"renderVersion":1,"template":{"spec":{"x":"<"}}})");
 }
 
-TEST(Revision, OfAnotherClientIsAnError) {
+TEST(Revision, MalformedDataIsAnError) {
   const std::string deep(200'000, '[');
   for (const std::string& data :
        {std::string(), std::string("[]"), std::string("{"), deep,
@@ -79,7 +79,7 @@ TEST(Revision, OfAnotherClientIsAnError) {
   EXPECT_FALSE(Revision::parse(*object("db-x", INT64_MAX, good)).has_value());
 }
 
-TEST(Revision, OfANewerOperatorIsNamedInTheError) {
+TEST(Revision, DataOfANewerOperatorGivesAnUnsupportedError) {
   const auto revision = Revision::parse(*object("db-x", 1, R"({"renderVersion":3,"pods":[]})"));
   ASSERT_FALSE(revision.has_value());
   EXPECT_EQ(revision.error().code(), base::Code::kUnsupported);
@@ -138,17 +138,17 @@ TEST(ChooseRevision, TakesAnotherNameWhenItsNameIsTaken) {
   ASSERT_EQ(choice.kind, Kind::kCreate);
   EXPECT_EQ(choice.collisions, 2);
   EXPECT_EQ(choice.revision->name(), named(2));
-  // A creation found that one taken, too.
+  // The caller has counted three collisions, because creating the third name failed as well.
   EXPECT_EQ(chooseRevision(group, history, 3).revision->name(), named(3));
   EXPECT_EQ(chooseRevision(group, readHistory(group, {}), -5).collisions, 0);
-  // It is known from then on, though the pass that made it has ended with that.
+  // Once the revision exists, it is found even if the collision count was never saved.
   const auto made = readHistory(
       group, {object(named(0), 1, revisionData(withImage("x:9"))), object(named(2), 2, data)});
   EXPECT_EQ(chooseRevision(group, made, 0).kind, Kind::kCurrent);
   EXPECT_EQ(chooseRevision(group, made, 0).collisions, 2);
 }
 
-TEST(ChooseRevision, StopsBeforeARevisionOfANewerOperator) {
+TEST(ChooseRevision, IsBlockedByARevisionOfANewerOperator) {
   const auto newer = object("db-new", 8, R"({"renderVersion":9})");
   const auto group = withImage("x:1");
   const auto choice = chooseRevision(group, readHistory(group, {stored("x:1", 1), newer}), 0);
@@ -156,7 +156,7 @@ TEST(ChooseRevision, StopsBeforeARevisionOfANewerOperator) {
   EXPECT_FALSE(choice.revision.has_value());
   EXPECT_EQ(choice.problem.code(), base::Code::kUnsupported);
   EXPECT_THAT(choice.problem.message(), HasSubstr("db-new: data: made by a newer operator"));
-  // History, when one of ours came after it.
+  // It blocks nothing if a readable revision has a higher number.
   EXPECT_EQ(chooseRevision(group, readHistory(group, {stored("x:1", 9), newer}), 0).kind,
             Kind::kCurrent);
   // A revision that cannot be read blocks nothing, and its number is not used again.
@@ -165,7 +165,7 @@ TEST(ChooseRevision, StopsBeforeARevisionOfANewerOperator) {
   EXPECT_EQ(broken.revision->number(), 9);
 }
 
-TEST(ChooseRevision, RefusesWhatCannotBeStoredAndNumbersWithoutEnd) {
+TEST(ChooseRevision, IsBlockedIfTheDataIsTooLargeOrTheNumberWouldOverflow) {
   const auto large = withImage(std::string(kubeapi::group::RawJson::kMaxBytes - 200, 'x'));
   const auto choice = chooseRevision(large, readHistory(large, {}), 0);
   EXPECT_EQ(choice.kind, Kind::kBlocked);

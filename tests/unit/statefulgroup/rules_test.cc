@@ -1,4 +1,4 @@
-// The table of the planner's rules: for people, and in the status of groups.
+// Tests the planner's rules as they appear in the documentation and in the status of groups.
 #include "statefulgroup/plan/rules.h"
 
 #include <gmock/gmock.h>

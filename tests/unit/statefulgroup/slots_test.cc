@@ -13,8 +13,8 @@
 namespace stowage::statefulgroup {
 namespace {
 
-// The most voters that one domain holds, over every placement in which voters of a slot lie in
-// different domains. Exhaustive: each voter is tried in every domain.
+// Returns the most voters that one domain can hold, if the voters of each slot are in different
+// domains. It tries every placement.
 int worstDomain(const std::vector<int>& slots, int domains) {
   int worst = 0;
   std::vector<int> at(slots.size());
@@ -40,20 +40,20 @@ int worstDomain(const std::vector<int>& slots, int domains) {
   return worst;
 }
 
-// Voters that come one after the other, each to the first slot with room.
+// Adds voters one at a time, each to the first slot that is not full.
 std::vector<int> oneAfterTheOther(int voters) {
   std::vector<int> slots;
   for (int i = 0; i < voters; ++i) slots.push_back(slotForNewVoter(slots));
   return slots;
 }
 
-TEST(Slots, OfVotersThatComeInOrderAreThreeByThree) {
+TEST(Slots, VotersAddedInOrderFillEachSlotWithThree) {
   EXPECT_EQ(oneAfterTheOther(8), (std::vector<int>{0, 0, 0, 1, 1, 1, 2, 2}));
 }
 
-TEST(Slots, AreNeverMoreThanMayBeLost) {
+TEST(Slots, TheSlotCountNeverExceedsTheToleratedFailures) {
   for (int voters = 3; voters <= 99; ++voters) {
-    if (voters == 4) continue;  // bears one loss and needs two slots
+    if (voters == 4) continue;  // four voters tolerate one failure but need two slots
     EXPECT_LE(slotsNeeded(voters), safeVotersPerDomain(voters)) << voters;
   }
   EXPECT_FALSE(slotsAreSafe(oneAfterTheOther(4)));
@@ -61,7 +61,7 @@ TEST(Slots, AreNeverMoreThanMayBeLost) {
 }
 
 // All placements of 3, 5 and 7 voters over three and four domains, and of 9 over three.
-TEST(Slots, KeepEveryPlacementBelowWhatMayBeLost) {
+TEST(Slots, NoPlacementPutsMoreVotersInADomainThanMayBeLost) {
   for (const int voters : {3, 5, 7, 9}) {
     const auto slots = oneAfterTheOther(voters);
     ASSERT_TRUE(slotsAreSafe(slots));
@@ -72,19 +72,19 @@ TEST(Slots, KeepEveryPlacementBelowWhatMayBeLost) {
   }
 }
 
-// Why a slot is not floor(ordinal/3): with a hole in the ordinals, two of three voters may share a
-// domain.
-TEST(Slots, ByOrdinalAloneAreNotSafeWithAHole) {
+// This is why a slot is not floor(ordinal/3): with a gap in the ordinals, two of three voters could
+// share a domain.
+TEST(Slots, DerivingSlotsFromOrdinalsIsUnsafeWithAGap) {
   const std::vector<int> ordinals = {0, 2, 3};  // 1 is offline
   std::vector<int> slots;
   for (const int ordinal : ordinals) slots.push_back(ordinal / 3);
   EXPECT_FALSE(slotsAreSafe(slots));
   EXPECT_GT(worstDomain(slots, 3), safeVotersPerDomain(3));
-  // The one that came for the hole takes its slot.
+  // The voter that replaces the offline one takes its slot.
   EXPECT_EQ(slotForNewVoter(std::vector<int>{0, 0}), 0);
 }
 
-TEST(Slots, OfRecreatedVotersAreUsedAgain) {
+TEST(Slots, RecreatedVotersReuseTheFreedSlots) {
   // The pods of the second and the last voter of slots 0 0 0 1 1 were deleted.
   EXPECT_EQ(slotForNewVoter(std::vector<int>{0, 0, 1}), 0);
   EXPECT_EQ(slotForNewVoter(std::vector<int>{0, 0, 0, 1}), 1);
@@ -92,7 +92,7 @@ TEST(Slots, OfRecreatedVotersAreUsedAgain) {
   EXPECT_EQ(slotForNewVoter(std::vector<int>{2, 2, 2}), 0);
 }
 
-TEST(Slots, MoveOnlyWhenTooManyAreInUse) {
+TEST(Slots, VotersMoveOnlyWhenTooManySlotsAreInUse) {
   EXPECT_TRUE(compactSlots(oneAfterTheOther(7)).empty());
   // Of seven voters two of the first slot have left.
   const std::vector<int> sparse = {0, 1, 1, 1, 2};
@@ -110,7 +110,7 @@ TEST(Slots, MoveOnlyWhenTooManyAreInUse) {
 }
 
 // Scaling at the highest ordinals, as a StatefulSet does, moves no voter.
-RC_GTEST_PROP(Slots, NeverMoveWhenTheLastComeAndGo, ()) {
+RC_GTEST_PROP(Slots, ScalingAtTheHighestOrdinalsMovesNoVoter, ()) {
   std::vector<int> slots;
   for (int i = 0; i < 40; ++i) {
     if (slots.empty() || *rc::gen::arbitrary<bool>()) {
@@ -123,9 +123,9 @@ RC_GTEST_PROP(Slots, NeverMoveWhenTheLastComeAndGo, ()) {
   }
 }
 
-// Any coming and going: after the moves, no more slots than needed, none overfull, and no more
-// moves than the emptiest slots have voters.
-RC_GTEST_PROP(Slots, AreSafeAfterTheMovesWhateverHappened, ()) {
+// After any additions and removals, compaction leaves no more slots than needed, and none is
+// overfull.
+RC_GTEST_PROP(Slots, AreSafeAfterCompactionWhateverVotersWereAddedOrRemoved, ()) {
   std::vector<int> slots;
   for (int i = 0; i < 30; ++i) {
     if (slots.empty() || *rc::gen::arbitrary<bool>()) {
@@ -134,7 +134,7 @@ RC_GTEST_PROP(Slots, AreSafeAfterTheMovesWhateverHappened, ()) {
       slots.erase(slots.begin() +
                   *rc::gen::inRange<std::ptrdiff_t>(0, static_cast<std::ptrdiff_t>(slots.size())));
     }
-    if (*rc::gen::inRange(0, 3) != 0) continue;  // nobody looked in between
+    if (*rc::gen::inRange(0, 3) != 0) continue;  // sometimes skip the compaction
     for (const SlotMove& move : compactSlots(slots)) {
       RC_ASSERT(slots[move.voter] != move.slot);
       slots[move.voter] = move.slot;

@@ -11,7 +11,7 @@ using kubeapi::group::FailureDomain;
 using Kind = SpreadFinding::Kind;
 using ::testing::HasSubstr;
 
-// A shard whose voters lie in those zones; "" is a node without the label.
+// Returns a shard whose voters are in these zones. "" means a node without a zone label.
 ShardView inZones(const std::vector<const char*>& zones) {
   ShardView shard;
   int ordinal = 0;
@@ -37,7 +37,7 @@ kubeapi::group::Spec specOf(int replicas) {
   return spec;
 }
 
-TEST(Spread, ADomainMayHoldAsManyAsMayBeLost) {
+TEST(Spread, ADomainMayHoldAsManyVotersAsTheShardCanLose) {
   EXPECT_EQ(judgeSpread({inZones({"a", "b", "c"})}, specOf(3), {}).kind, Kind::kSatisfied);
   EXPECT_EQ(judgeSpread({inZones({"a", "a", "b", "b", "c"})}, specOf(5), {}).kind,
             Kind::kSatisfied);
@@ -46,7 +46,8 @@ TEST(Spread, ADomainMayHoldAsManyAsMayBeLost) {
   EXPECT_THAT(skewed.message, HasSubstr("shard 0: more than 1 in zone a"));
 }
 
-// Each word is a shard, and each letter the node of a member. The first member leads.
+// Each string of `layout` is a shard, and each letter is the node of a member. The first member
+// leads.
 std::vector<ShardView> shardsOnNodes(const std::vector<std::string>& layout, char cordoned = 0) {
   std::vector<ShardView> shards;
   for (const std::string& nodes : layout) {
@@ -111,7 +112,7 @@ TEST(Spread, AShardInOneZoneIsSkewedOnlyIfItsPodsMayUseAnother) {
   EXPECT_THAT(judge({"a", "a", "b"}, 3, 2).message, HasSubstr("that their pods may use have 2"));
 }
 
-TEST(Spread, NumbersOfTheUserCountToo) {
+TEST(Spread, MaxPerDomainAndQuorumSafeOffAreRespected) {
   kubeapi::group::Spec spec = specOf(5);
   spec.topology.failure_domains[0].max_per_domain = 1;
   EXPECT_EQ(judgeSpread({inZones({"a", "a", "b", "c", "d"})}, spec, {}).kind, Kind::kSkewed);
@@ -134,8 +135,8 @@ TEST(Spread, TooFewDomainsAreReportedWhereverThePodsRun) {
   EXPECT_EQ(few.kind, Kind::kTooFew);
   EXPECT_THAT(few.message, HasSubstr("need 3 of them, and the nodes have 2"));
   EXPECT_EQ(inDomains(3).kind, Kind::kSkewed);
-  EXPECT_EQ(inDomains(0).kind, Kind::kSkewed);  // nodes do not tell
-  // Five voters bear the loss of two: three domains are enough.
+  EXPECT_EQ(inDomains(0).kind, Kind::kSkewed);  // no node has a zone label
+  // Five voters tolerate the loss of two, so three domains are enough.
   EXPECT_EQ(
       judgeSpread({inZones({"a", "a", "b", "b", "c"})}, specOf(5), {{Symbol("zone"), 3}}).kind,
       Kind::kSatisfied);

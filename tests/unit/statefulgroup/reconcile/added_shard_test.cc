@@ -14,7 +14,7 @@ using ::testing::Not;
 
 class AddedShard : public GroupTest {};
 
-TEST_F(AddedShard, CanLoseOnlyAQuorumThatItHasHad) {
+TEST_F(AddedShard, ReportsQuorumLostOnlyAfterItHasHadAQuorum) {
   put(2, 3);
   unready = {"db-2-0", "db-2-1", "db-2-2"};
   put(3, 3);
@@ -40,7 +40,7 @@ TEST_F(AddedShard, DegradesTheGroupIfItNeverStarts) {
   EXPECT_EQ(condition("Degraded"), "True/MemberUnready");
 }
 
-TEST_F(AddedShard, CanLoseOnlyALeaderThatItHasHad) {
+TEST_F(AddedShard, ReportsNoLeaderOnlyAfterItHasHadALeader) {
   put(2, 3);
   unready = {"db-2-2"};
   put(3, 3);

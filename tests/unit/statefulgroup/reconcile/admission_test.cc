@@ -1,4 +1,4 @@
-// An update happens in place only if admission would make the same of a new pod.
+// A pod is updated in place only if admission would give a new pod the same result.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/group_harness.h"
@@ -32,7 +32,7 @@ class AdmittedUpdates : public GroupTest {
   }
 };
 
-TEST_F(AdmittedUpdates, ALabelThatInjectsAProxyGivesNewPodsWithTheLeaderLast) {
+TEST_F(AdmittedUpdates, ALabelThatInjectsAProxyRecreatesPodsWithTheLeaderLast) {
   cluster.injection = injectProxy;
   putWithRoles({"follower", "follower", "leader"}, inPlace());
   put(1, 3, inMesh());
@@ -41,7 +41,7 @@ TEST_F(AdmittedUpdates, ALabelThatInjectsAProxyGivesNewPodsWithTheLeaderLast) {
   EXPECT_THAT(events.lines, Contains(HasSubstr("NotUpdatedInPlace")).Times(1));
 }
 
-TEST_F(AdmittedUpdates, AnImageThatAdmissionRewritesGivesNewPods) {
+TEST_F(AdmittedUpdates, AnImageThatAdmissionRewritesRecreatesPods) {
   cluster.injection = [](Json& pod) {
     pod["spec"]["containers"][0]["image"] =
         "mirror.test/" + textAt(pod, "/spec/containers/0/image");
@@ -49,13 +49,13 @@ TEST_F(AdmittedUpdates, AnImageThatAdmissionRewritesGivesNewPods) {
   put(1, 3, inPlace());
   put(1, 3, inPlace("example.test/db:2"));
   EXPECT_EQ(containersOf("db-0-1")[0]["image"], "mirror.test/example.test/db:2");
-  // The same if a quota leaves no room for a dry run.
+  // The pods are also recreated if a quota rejects the dry run.
   cluster.trial = failedWith(base::Code::kForbidden, "exceeded quota: all");
   put(1, 3, inPlace("example.test/db:3"));
   EXPECT_EQ(containersOf("db-0-1")[0]["image"], "mirror.test/example.test/db:3");
 }
 
-TEST_F(AdmittedUpdates, WhatAdmissionAddsToEveryPodOrAtRandomChangesNothing) {
+TEST_F(AdmittedUpdates, ConstantOrRandomAdditionsByAdmissionStillAllowInPlaceUpdates) {
   cluster.injection = [calls = 0](Json& pod) mutable {
     injectProxy(pod);
     const std::string random = std::to_string(++calls);
@@ -70,7 +70,7 @@ TEST_F(AdmittedUpdates, WhatAdmissionAddsToEveryPodOrAtRandomChangesNothing) {
   EXPECT_THAT(takeChanges(), SizeIs(3));
 }
 
-TEST_F(AdmittedUpdates, PodsFromBeforeAnInjectorAreNotUpdatedInPlace) {
+TEST_F(AdmittedUpdates, PodsOlderThanAnInjectorAreNotUpdatedInPlace) {
   put(1, 3, inMesh());
   cluster.injection = injectProxy;
   settle();
@@ -87,7 +87,7 @@ TEST_F(AdmittedUpdates, WithInPlaceOnlyTheUpdateWaits) {
   EXPECT_EQ(condition("Ready"), "False/Progressing");
 }
 
-TEST_F(AdmittedUpdates, ALimitOfTheOldPodAsAWholeFreesItsQuota) {
+TEST_F(AdmittedUpdates, PodLevelLimitsOfTheOldPodCountAsFreedQuota) {
   Json more = withImage("example.test/db:1");
   more["template"]["spec"]["resources"]["limits"]["cpu"] = "2";
   put(1, 3, more);

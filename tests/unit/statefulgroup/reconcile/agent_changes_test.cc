@@ -1,4 +1,5 @@
-// spec.agent of a running group: commands that are added or corrected, and roles that are wrong.
+// Tests changes to spec.agent of a running group, such as added or corrected commands, and role
+// commands that give wrong results.
 #include <gmock/gmock.h>
 
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"
@@ -32,7 +33,7 @@ class AgentChanges : public MemberHooksTest {
   }
 };
 
-TEST_F(AgentChanges, TheMissingHookOfAPairIsNotAsked) {
+TEST_F(AgentChanges, JoinIsNotCalledIfOnlyLeaveHasACommand) {
   put(1, 4, withHooks({{"leave", "go"}}));
   put(1, 3, withHooks({{"leave", "go"}}));
   EXPECT_THAT(hooks.asked, ElementsAre("leave db-0-3"));
@@ -59,7 +60,7 @@ TEST_F(AgentChanges, ACorrectedCommandReachesALeaderThatWaitsForItsRestart) {
   EXPECT_THAT(commandsOf("db-0-0"), HasSubstr("preStop"));
 }
 
-TEST_F(AgentChanges, AMemberWithARoleThatTheSpecLacksMayBeTheLeader) {
+TEST_F(AgentChanges, AMemberWithAnUnknownRoleIsTreatedAsAPossibleLeader) {
   const Json agent = withHooks({{"role", "role"}, {"switchover", "go"}});
   put(1, 3, agent);
   report("master", "slave");
@@ -81,7 +82,7 @@ TEST_F(AgentChanges, AFailingRoleCommandShowsInTheStatus) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-TEST_F(AgentChanges, AContainerThatTheTemplateLacksStallsTheGroup) {
+TEST_F(AgentChanges, AnAgentContainerMissingFromTheTemplateStallsTheGroup) {
   Json agent = withHooks({{"role", "role"}});
   agent["agent"]["container"] = "nope";
   put(1, 3, agent);

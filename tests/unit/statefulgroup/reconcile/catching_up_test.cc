@@ -39,7 +39,7 @@ class CatchingUp : public MemberHooksTest {
   std::set<std::string> lagging_;
 };
 
-TEST_F(CatchingUp, ADrainAndReadyWaitForTheMember) {
+TEST_F(CatchingUp, DrainsAndTheReadyConditionWaitUntilTheMemberCatchesUp) {
   put(1, 3, gates());
   drainAndReturnBehind("db-0-2");
   EXPECT_FALSE(cluster.mayBeEvicted("db-0-1"));
@@ -51,7 +51,7 @@ TEST_F(CatchingUp, ADrainAndReadyWaitForTheMember) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-TEST_F(CatchingUp, FiveMembersSpareTwoAndNotThree) {
+TEST_F(CatchingUp, ADrainIsRefusedWhileTwoOfFiveMembersAreBehind) {
   for (const char* field : {"healthGates", "membership"}) {
     put(1, 5, hook(withClaims(), field, "HTTP"));
     drainAndReturnBehind("db-0-4");
@@ -84,7 +84,7 @@ TEST_F(CatchingUp, AMemberIsAskedAgainAfterItsContainersHaveCrashed) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-TEST_F(CatchingUp, ARecordWithoutARunHoldsForThePresentOne) {
+TEST_F(CatchingUp, ACaughtUpAnnotationWithoutARunIdAppliesToTheCurrentContainers) {
   put(1, 3, gates());
   asAnotherClient([&] {
     cluster.patch({Resource::kPods, "ns", "db-0-1"}, "",
@@ -124,7 +124,7 @@ TEST_F(CatchingUp, AnUpdateDoesNotRelyOnAMemberWhoseAgentDoesNotAnswer) {
   EXPECT_THAT(takeRemovals(), IsEmpty());
 }
 
-TEST_F(CatchingUp, AnUpdateGetsThroughWithAgentsThatNeverAnswerTogether) {
+TEST_F(CatchingUp, AnUpdateProceedsWhenAgentsFinishAtDifferentTimes) {
   put(1, 3, gates());
   std::map<std::string, int> calls;
   hooks.answer = [&](const HookRequest& request) -> HookAnswer {
@@ -164,7 +164,7 @@ TEST_F(CatchingUp, AMemberThatKeepsAnsweringInProgressIsBehind) {
   EXPECT_FALSE(cluster.mayBeEvicted("db-0-2"));
 }
 
-TEST_F(CatchingUp, AgentsThatCannotBeReachedBlockNoDrain) {
+TEST_F(CatchingUp, UnreachableAgentsDoNotBlockDrains) {
   put(1, 3, gates());
   hooks.answer = [](const HookRequest&) {
     return HookAnswer{HookAnswer::Kind::kFailed, "timeout"};
@@ -213,7 +213,7 @@ TEST_F(CatchingUp, ARestoredPodThatStartsAsALearnerJoinsOnceMore) {
   EXPECT_EQ(joins, 2);
 }
 
-TEST_F(CatchingUp, PodsFromBeforeTheHookBlockNoDrain) {
+TEST_F(CatchingUp, PodsOlderThanTheHookDoNotBlockDrains) {
   put(1, 3);
   lagging_ = {"db-0-0", "db-0-1", "db-0-2"};
   Json next = gates(withImage("example.test/db:2"));

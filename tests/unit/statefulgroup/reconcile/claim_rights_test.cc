@@ -65,7 +65,7 @@ class ClaimRights : public GroupVolumes {
   Json groupMeta(const std::string& name = "db") {
     return (*cluster.find(Resource::kGroups, name))["metadata"];
   }
-  // As the operator did it that adopted claims by their names alone.
+  // Adopts a claim by its name alone, as an older operator did.
   void takeByName(const std::string& claim, int ordinal, const std::string& group = "db") {
     const Json meta = groupMeta(group);
     patchClaim(claim, {{"labels",
@@ -89,7 +89,7 @@ class ClaimRights : public GroupVolumes {
   SimulatedStatefulSets sets{cluster};
 };
 
-TEST_F(ClaimRights, ARunningStatefulSetKeepsItsClaimsWhenAGroupOfItsNameComesAndGoes) {
+TEST_F(ClaimRights, ARunningStatefulSetKeepsItsClaimsWhenAGroupOfItsNameIsCreatedAndDeleted) {
   runStatefulSet(3);
   const Json before = metaOf("data-db-0");
   put(1, 3, likeAStatefulSet());
@@ -110,7 +110,7 @@ TEST_F(ClaimRights, AStatefulSetThatIsScaledToZeroKeepsItsClaims) {
   EXPECT_THAT(events.lines, Contains(HasSubstr("Warning NameConflict claim data-db-0")));
   EXPECT_THAT(pods(), IsEmpty());
   for (const std::string& name : claims()) EXPECT_FALSE(isOwned(name)) << name;
-  // The way that docs/guides/migration.md shows.
+  // Orphan the StatefulSet's objects, as docs/guides/migration.md describes.
   sets.remove("db", SimulatedStatefulSets::Cascade::kOrphan);
   again();
   EXPECT_EQ(condition("Ready"), "True/AllReady");
@@ -118,7 +118,7 @@ TEST_F(ClaimRights, AStatefulSetThatIsScaledToZeroKeepsItsClaims) {
 }
 
 TEST_F(ClaimRights, PodsThatAStatefulSetLeftBehindAreAdoptedWithTheirClaims) {
-  cluster.on_write = nullptr;  // the checker knows names of shards only
+  cluster.on_write = nullptr;  // the checker only understands sharded names
   runStatefulSet(3);
   const std::string uid = metaOf("data-db-1")["uid"];
   sets.remove("db", SimulatedStatefulSets::Cascade::kOrphan);
@@ -159,7 +159,7 @@ TEST_F(ClaimRights, AClaimThatAnyPodMountsWaitsUntilThatPodHasEnded) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The role of an older chart.
+// The RBAC role of an older chart lacks this permission.
 TEST_F(ClaimRights, WithoutTheRightToReadStatefulSetsOnlyNewClaimsAreUsed) {
   cluster.no_reads[Resource::kStatefulSets] =
       failedWith(base::Code::kForbidden, "statefulsets.apps is forbidden");
@@ -168,7 +168,7 @@ TEST_F(ClaimRights, WithoutTheRightToReadStatefulSetsOnlyNewClaimsAreUsed) {
   EXPECT_THAT(pods(), ElementsAre("db-0-0", "db-0-2"));
   EXPECT_THAT(reason(), HasSubstr("statefulsets.apps is forbidden"));
   EXPECT_FALSE(isOwned("data-db-0-1"));
-  // The group's own claims need no look.
+  // The group's own claims can be used without reading StatefulSets.
   cluster.end("db-0-0", "Failed");
   settle();
   EXPECT_TRUE(cluster.isReady("db-0-0"));
@@ -178,7 +178,8 @@ TEST_F(ClaimRights, WithoutTheRightToReadStatefulSetsOnlyNewClaimsAreUsed) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// --cascade=orphan, and the same group again; or all of it restored from a backup.
+// This happens when a group is deleted with --cascade=orphan and created again, or is restored from
+// a backup.
 TEST_F(ClaimRights, ClaimsOfAnEarlierGroupAreAdoptedWithTheirPods) {
   put(1, 3, deletesClaims());
   const std::string before = uidOf("db-0-1");
@@ -195,7 +196,8 @@ TEST_F(ClaimRights, ClaimsOfAnEarlierGroupAreAdoptedWithTheirPods) {
   EXPECT_THAT(claims(), IsEmpty());
 }
 
-// No event reports such a claim to the group: only the failure brings the next reconcile.
+// The claim has lost its labels, so its changes trigger no reconcile. Only the error causes a
+// retry.
 TEST_F(ClaimRights, AClaimThatCannotBeReadFailsTheReconcile) {
   put(1, 3, deletesClaims());
   patchClaim("data-db-0-2", {{"labels", nullptr}});
@@ -245,7 +247,7 @@ TEST_F(ClaimRights, ClaimsThatAnIdleStatefulSetWouldUseAreNotDeletedWithAHiberna
   for (const std::string& name : claims()) EXPECT_TRUE(isOwned(name)) << name;
 }
 
-TEST_F(ClaimRights, ClaimsOnWhichAStatefulSetStartedAreNotDeletedWithAHibernatedGroup) {
+TEST_F(ClaimRights, ClaimsThatAStatefulSetNowUsesAreNotDeletedWithAHibernatedGroup) {
   put(1, 3, likeAStatefulSet());
   put(1, 3, hibernated());
   for (const std::string& name : claims()) EXPECT_TRUE(isOwned(name)) << name;
@@ -257,8 +259,9 @@ TEST_F(ClaimRights, ClaimsOnWhichAStatefulSetStartedAreNotDeletedWithAHibernated
   EXPECT_THAT(pods(), SizeIs(3));
 }
 
-// Without its finalizer, or with --cascade=foreground, the garbage collector asks no operator.
-TEST_F(ClaimRights, ClaimsOnWhichAStatefulSetStartedAreReleasedWhileTheGroupIsHibernated) {
+// If the group has no finalizer, or is deleted with --cascade=foreground, the garbage collector
+// deletes its claims without waiting for the operator.
+TEST_F(ClaimRights, ClaimsThatAStatefulSetNowUsesAreReleasedWhileTheGroupIsHibernated) {
   put(1, 3, likeAStatefulSet());
   Json more = hibernated();
   more["terminationOrder"] = "Unordered";

@@ -27,14 +27,14 @@ class CornerCases : public GroupHarness, public ::testing::Test {
   Json spec(int replicas, const Json& more = Json::object()) {
     return groupSpec(1, replicas, more);
   }
-  // Another client changes an object.
+  // Patches an object as another client.
   void edit(Resource resource, const std::string& name, const Json& patch) {
     asAnotherClient(
         [&] { EXPECT_TRUE(cluster.patch({resource, "ns", name}, "", patch.dump()).ok()); });
   }
 };
 
-TEST_F(CornerCases, OrdinalsCanStartElsewhereAndReturn) {
+TEST_F(CornerCases, ChangingTheStartOrdinalAndRevertingItRenumbersThePods) {
   put(spec(3));
   put(spec(3, {{"ordinals", {{"start", 2}}}}));
   EXPECT_THAT(pods(), ElementsAre("db-0-2", "db-0-3", "db-0-4"));
@@ -43,7 +43,7 @@ TEST_F(CornerCases, OrdinalsCanStartElsewhereAndReturn) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-TEST_F(CornerCases, APartitionAboveReplicasHoldsAllMembers) {
+TEST_F(CornerCases, APartitionAboveReplicasUpdatesNoMember) {
   put(spec(3));
   takeRemovals();
   Json more = withImage("example.test/db:2");
@@ -55,7 +55,7 @@ TEST_F(CornerCases, APartitionAboveReplicasHoldsAllMembers) {
   EXPECT_THAT(takeRemovals(), SizeIs(3));
 }
 
-TEST_F(CornerCases, APartitionedPodIsRecreatedAtItsOldRevision) {
+TEST_F(CornerCases, AnUpdateWaitsForATerminatingPodAndThenUsesTheNewestRevision) {
   put(spec(3));
   edit(Resource::kPods, "db-0-2", {{"metadata", {{"finalizers", {"example.test/hold"}}}}});
   cluster.putGroup("db", spec(3, withImage("example.test/db:2")));
@@ -116,7 +116,7 @@ TEST_F(CornerCases, APodWithoutItsLabelsIsFoundAgain) {
 TEST_F(CornerCases, APodThatLosesItsLabelsRightAfterAWriteDelaysNothing) {
   put(spec(3));
   cluster.putGroup("db", spec(5));
-  pass();  // tells the pods that they are five
+  pass();  // annotates the pods with the new replica count
   edit(Resource::kPods, "db-0-1", {{"metadata", {{"labels", {{"stowage.dev/group", nullptr}}}}}});
   pass();
   clock.advance(std::chrono::seconds(11));
@@ -144,7 +144,7 @@ TEST_F(CornerCases, MinReadySecondsDelayUpdatesAndRemovals) {
   clock.advance(std::chrono::seconds(31));
   settle();
   takeRemovals();
-  // Each holds up the next.
+  // Each updated member delays the next one by minReadySeconds.
   Json more = withImage("example.test/db:2");
   more["minReadySeconds"] = 30;
   put(spec(5, more));
@@ -154,7 +154,7 @@ TEST_F(CornerCases, MinReadySecondsDelayUpdatesAndRemovals) {
     settle();
     EXPECT_THAT(takeRemovals(), ElementsAre(next));
   }
-  // So does one that stays those that leave.
+  // Scaling in also waits until the remaining members have been ready for minReadySeconds.
   put(spec(3, more));
   EXPECT_THAT(takeRemovals(), IsEmpty());
   clock.advance(std::chrono::seconds(31));

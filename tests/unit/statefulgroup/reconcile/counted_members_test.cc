@@ -1,5 +1,5 @@
-// Which members count for the PodDisruptionBudget and while members leave, and agents that do not
-// let members leave.
+// Tests which members count towards the PodDisruptionBudget and the quorum while members leave,
+// including when agents fail to remove them.
 #include <gmock/gmock.h>
 
 #include <map>
@@ -23,7 +23,7 @@ using ::testing::StartsWith;
 
 class CountedMembers : public MemberHooksTest {
  protected:
-  // Agents of the first image fail to let anybody go.
+  // Makes `leave` fail on every agent that runs the first image.
   void lettingNobodyGo(HookAnswer::Kind how = HookAnswer::Kind::kFailed) {
     hooks.answer = [=, this](const HookRequest& request) -> HookAnswer {
       const Json& pod = *cluster.find(Resource::kPods, request.agent.meta.name.str());
@@ -31,7 +31,7 @@ class CountedMembers : public MemberHooksTest {
       return request.verb == HookVerb::kLeave && first ? HookAnswer{how, "no"} : HookAnswer{};
     };
   }
-  // As long as agents are waited for, several times.
+  // Lets the timeout for agents expire several times.
   void waitLong() {
     for (int i = 0; i < 5; ++i) {
       clock.advance(seconds(301));
@@ -55,7 +55,7 @@ TEST_F(CountedMembers, AMemberThatHasNotJoinedIsNoVoterForTheBudget) {
   EXPECT_EQ(minAvailable(), 2);
 }
 
-// The budget already asks for all there are.
+// The budget already requires every existing pod.
 TEST_F(CountedMembers, AnInPlaceUpdateFixesAgentsThatDoNotRemoveAbsentMembers) {
   put(1, 7, members());
   lettingNobodyGo();
@@ -78,7 +78,7 @@ TEST_F(CountedMembers, AnInPlaceUpdateAndARemovalDoNotBlockEachOther) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
-TEST_F(CountedMembers, AMemberWhoseRemovalWasRefusedStaysWhenItIsWantedAgain) {
+TEST_F(CountedMembers, AMemberWhoseRemovalWasRefusedStaysAfterScalingBackOut) {
   put(1, 5, members());
   hooks.answer = [](const HookRequest& request) -> HookAnswer {
     return request.verb == HookVerb::kLeave
@@ -121,7 +121,7 @@ TEST_F(CountedMembers, AMemberNeededForTheQuorumIsRecreatedBesideAnUnschedulable
   EXPECT_EQ(condition("Available"), "True/QuorumHeld") << reason();
 }
 
-TEST_F(CountedMembers, WithoutClaimsAbsentMembersCount) {
+TEST_F(CountedMembers, AbsentMembersCountTowardsTheQuorumEvenWithoutClaims) {
   put(1, 5);
   statefulgroup::Answer down;
   down.code = base::Code::kUnavailable;
@@ -171,7 +171,7 @@ TEST_F(CountedMembers, AnUpdateFixesAgentsThatHaveRefusedForHours) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
-// An update may need longer to be let in than anybody waits for those that leave.
+// The pre-disruption hook of an update may take longer than the operator waits for leaving members.
 TEST_F(CountedMembers, ASlowUpdateCompletesBesideLeavingMembers) {
   const Json more = hook(members(), "healthGates", "HTTP");
   put(1, 5, more);
@@ -197,8 +197,8 @@ TEST_F(CountedMembers, ASlowUpdateCompletesBesideLeavingMembers) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
-// One question at a time is written on a pod.
-TEST_F(CountedMembers, AMemberWhoseRemovalWasRefusedByAnnotationStaysWhenItIsWantedAgain) {
+// A pod's annotation holds only one hook request at a time.
+TEST_F(CountedMembers, AMemberWhoseRemovalWasRefusedByAnnotationStaysAfterScalingBackOut) {
   const Json more = hook(Json::object(), "membership", "PodAnnotation");
   for (const int replicas : {5, 3, 5}) {
     cluster.putGroup("db", groupSpec(1, replicas, more));
@@ -281,7 +281,7 @@ TEST_F(CountedMembers, ARefusedInPlaceUpdateIsRecordedOnce) {
   };
   Json more = members();
   more["template"]["spec"]["tolerations"] = Json::array({{{"key", "x"}, {"operator", "Exists"}}});
-  put(1, 3, more);  // comes to an end
+  put(1, 3, more);  // fails the test if the operator never stops writing
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
-// The operator crashes before every write of a scenario. The next one has no memory, and its caches
-// may not show the last writes. Each time the scenario ends with the same result, and no invariant
-// is broken.
+// Crashes the operator before each write of a scenario in turn. The restarted operator has lost its
+// in-memory state, and its caches may not show the last writes. The scenario must always end with
+// the same result, without violating an invariant.
 #include <gmock/gmock.h>
 
 #include <functional>
@@ -129,7 +129,8 @@ TEST_P(CrashTest, ACrashBeforeAnyWriteDoesNotChangeTheResult) {
 // The operator works on caches that show an earlier state.
 class StaleCaches : public GroupTest {
  protected:
-  // The other caches are right.
+  // Restarts the operator and reconciles with caches that show `group` as being deleted. All other
+  // cached objects are current.
   void passThatSees(Json group) {
     group["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z";
     SimulatedCluster::Objects seen = cluster.objects();
@@ -159,7 +160,7 @@ TEST_F(StaleCaches, AGroupThatWasCreatedAgainIsNotStoppedAsTheOldOne) {
   const SimulatedCluster::Objects before = cluster.objects();
   passThatSees(old);
   EXPECT_THAT(takeRemovals(), ::testing::IsEmpty());
-  EXPECT_EQ(cluster.objects(), before);  // also its finalizer
+  EXPECT_EQ(cluster.objects(), before);  // the new group also keeps its finalizer
 }
 
 INSTANTIATE_TEST_SUITE_P(Stories, CrashTest, ::testing::Range<std::size_t>(0, stories().size()),

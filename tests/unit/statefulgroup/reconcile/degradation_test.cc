@@ -1,5 +1,6 @@
-// Condition Degraded: a member has been unavailable for longer than its recreation takes. The clock
-// alone sets it, whichever operator leads.
+// The Degraded condition becomes true when a member has been unavailable for longer than recreating
+// it should take. It depends only on elapsed time, so a change of the leading operator does not
+// affect it.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/group_harness.h"
@@ -16,7 +17,7 @@ using ::testing::Not;
 
 class GroupDegradation : public GroupTest {
  protected:
-  // A group that has been serving for long.
+  // Creates a group that has been serving for an hour.
   void longSince(const Json& more = Json::object()) {
     put(1, 3, more);
     clock.advance(hours(1));
@@ -27,8 +28,8 @@ class GroupDegradation : public GroupTest {
     unready.insert(pod);
     cluster.setReady(pod, false);
   }
-  // Reconciles for that long, only when the last one asked to be requeued. Returns the values of
-  // Degraded.
+  // Lets `time` pass, and reconciles only when the operator has asked for a requeue. Returns the
+  // value of Degraded after each reconcile.
   std::vector<std::string> lookOnFor(base::Duration time) {
     std::vector<std::string> said;
     const base::SteadyTime end = clock.now() + time;
@@ -53,7 +54,7 @@ TEST_F(GroupDegradation, ARollingUpdateDoesNotDegradeTheGroup) {
   for (int i = 0; i < 60; ++i) {
     pass();
     said.push_back(condition("Degraded"));
-    clock.advance(seconds(20));  // for each thing that a kubelet does
+    clock.advance(seconds(20));  // each step of the kubelet takes this long
     kubelet();
   }
   EXPECT_THAT(said, Each(HasSubstr("False/")));
@@ -71,7 +72,7 @@ TEST_F(GroupDegradation, AMemberThatStopsServingDegradesTheGroupAfterAMinute) {
   EXPECT_THAT(lookOnFor(seconds(2)), ::testing::Contains("True/AtQuorumFloor"));
   EXPECT_EQ(cluster.writes(), writes + 1);
   EXPECT_EQ(status()["unhealthyReplicas"][0]["pod"], "db-0-1");
-  // The rollout does not halt ten minutes later.
+  // The progress deadline passes, but this failure is not reported as a halted rollout.
   lookOnFor(hours(2));
   EXPECT_EQ(cluster.writes(), writes + 1);
   EXPECT_EQ(condition("Progressing"), "True/Healing");
@@ -80,7 +81,7 @@ TEST_F(GroupDegradation, AMemberThatStopsServingDegradesTheGroupAfterAMinute) {
   EXPECT_EQ(condition("Degraded"), "False/AsWanted");
 }
 
-// Of one of five another may go.
+// With one of five members unavailable, the shard can still lose another.
 TEST_F(GroupDegradation, TheReasonSaysWhetherTheShardCanSpareAnotherMember) {
   put(1, 5);
   clock.advance(hours(1));
@@ -119,7 +120,7 @@ TEST_F(GroupDegradation, ADrainedMemberHasTheDeadlineOfAnUpdate) {
   EXPECT_EQ(condition("Degraded"), "True/AtQuorumFloor");
 }
 
-// The next leader has no memory and reads the times from the status.
+// A new leading operator has no in-memory state, so it reads the times from the status.
 TEST_F(GroupDegradation, NewPodsAndNewLeadersDoNotExtendTheGracePeriod) {
   const Json more = {{"recovery", {{"memberReadyTimeoutSeconds", 50}}}};
   longSince(more);
@@ -144,7 +145,7 @@ TEST_F(GroupDegradation, StaysTrueUntilTheMembersAreAvailableAgain) {
   fails("db-0-2");
   lookOnFor(seconds(61));
   EXPECT_EQ(condition("Degraded"), "True/AtQuorumFloor");
-  // Its new pod has time of its own, and nothing is better yet.
+  // The new pod has its own grace period, but the member is still unavailable.
   cluster.drain("db-0-2");
   kubelet();
   unschedulable = {"db-0-2"};
@@ -195,8 +196,9 @@ TEST_F(GroupDegradation, ANewGroupHasAGracePeriod) {
   EXPECT_EQ(condition("Degraded"), "False/AsWanted");
 }
 
-// Neither a clock that is ahead nor an absurd time delays the condition for ever or overflows.
-TEST_F(GroupDegradation, TimesThatUsersWroteCannotDelayOrOverflow) {
+// Neither a clock that is ahead nor an extreme timestamp may delay the condition indefinitely or
+// cause an overflow.
+TEST_F(GroupDegradation, ExtremeTimesInTheStatusDoNotDelayTheConditionOrOverflow) {
   longSince();
   fails("db-0-1");
   for (const char* since : {"9999-01-01T00:00:00Z", "0001-01-01T00:00:00Z"}) {
@@ -215,7 +217,7 @@ TEST_F(GroupDegradation, TimesThatUsersWroteCannotDelayOrOverflow) {
   EXPECT_THAT(status()["shards"][0].dump(), Not(HasSubstr("inFlight")));
 }
 
-TEST_F(GroupDegradation, TheMessageHasTheStepThatOnlyAPersonCanDo) {
+TEST_F(GroupDegradation, TheMessageGivesTheCommandForManualRecovery) {
   const auto message = [&] { return status()["conditions"][3].value("message", ""); };
   longSince(withClaims());
   cluster.setClaimStatus("data-db-0-1", {{"phase", "Lost"}});

@@ -7,8 +7,8 @@
 namespace stowage::statefulgroup {
 namespace {
 
-// Messages as k8s.io/apiserver 1.36 has them, resourcequota/controller.go.
-TEST(DryRun, AQuotaAcceptsTheNextPodInsteadOfTheOldOne) {
+// The messages have the format of k8s.io/apiserver 1.36, resourcequota/controller.go.
+TEST(DryRun, ANewPodFitsTheQuotaIfTheOldPodFreesEnough) {
   kubeapi::Decoder<kubeapi::Pod> decoder;
   const auto old = decoder.object(R"({"metadata": {"name": "db-0-1"}, "spec": {
       "overhead": {"cpu": "100m"},

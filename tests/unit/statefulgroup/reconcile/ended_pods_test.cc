@@ -1,5 +1,5 @@
-// Pods that take long to stop, or that their nodes refuse, on a simulated cluster that judges every
-// write by the invariants.
+// Tests pods that are slow to stop, or that their kubelet rejects. Every write is checked against
+// the invariants.
 #include <gmock/gmock.h>
 
 #include "unit/statefulgroup/reconcile/rollouts_fixture.h"
@@ -16,7 +16,8 @@ using ::testing::Not;
 
 class EndedPods : public InRollouts {
  protected:
-  // Its node refuses each pod of the member at once, for that long. How many there were.
+  // Makes the kubelet reject each new pod of the member at once, until `time` has passed. Returns
+  // the number of rejected pods.
   int refuse(const std::string& pod, seconds time) {
     int refused = 0;
     for (milliseconds passed{0}; passed < time; passed += milliseconds(100)) {
@@ -35,7 +36,7 @@ class EndedPods : public InRollouts {
   }
 };
 
-// rabbitmq/cluster-operator#805: members take 40 minutes to stop.
+// In rabbitmq/cluster-operator#805, members take 40 minutes to stop.
 TEST_F(EndedPods, TheTimeThatOldPodsTakeToStopDoesNotCountAgainstTheDeadline) {
   put(1, 3, withRollout("example.test/db:1", {{"progressDeadlineSeconds", 10}}));
   hanging = {"db-0-2"};
@@ -52,7 +53,7 @@ TEST_F(EndedPods, TheTimeThatOldPodsTakeToStopDoesNotCountAgainstTheDeadline) {
   EXPECT_THAT(events.lines, Not(Contains(HasSubstr("Rollout"))));
 }
 
-// The time in which the new pod cannot be created counts.
+// The time during which the new pod cannot be created counts against the deadline.
 TEST_F(EndedPods, ANewPodThatCannotBeCreatedHaltsTheRollout) {
   put(1, 3, withRollout("example.test/db:1", {{"progressDeadlineSeconds", 10}}));
   hanging = {"db-0-2"};
@@ -69,7 +70,8 @@ TEST_F(EndedPods, ANewPodThatCannotBeCreatedHaltsTheRollout) {
   EXPECT_EQ(condition("Progressing"), "False/ProgressDeadlineExceeded");
 }
 
-// The status has no podGoneSince where an earlier operator wrote it, or the definition is older.
+// The status lacks podGoneSince if an older operator wrote it, or if the CustomResourceDefinition
+// is older.
 TEST_F(EndedPods, ARolloutHaltsWithAStatusOfAnEarlierVersion) {
   put(1, 3, withRollout("example.test/db:1", {{"progressDeadlineSeconds", 10}}));
   statefulgroup::Answer no;
@@ -88,35 +90,35 @@ TEST_F(EndedPods, ARolloutHaltsWithAStatusOfAnEarlierVersion) {
   EXPECT_EQ(condition("Progressing"), "False/ProgressDeadlineExceeded");
 }
 
-// kubernetes#89067
+// This reproduces kubernetes#89067.
 TEST_F(EndedPods, APodThatItsNodeRefusesIsRecreatedWithBackoff) {
   put(1, 3);
   cluster.end("db-0-1", "Failed");
   cluster.finish("db-0-1");
-  // The first two come at once, the next ones after 1, 2, 4, 8 and 16 seconds.
+  // The first two pods are created at once, and the next ones after 1, 2, 4, 8 and 16 seconds.
   const int refused = refuse("db-0-1", seconds(30));
   EXPECT_GE(refused, 4);
   EXPECT_LE(refused, 7);
   EXPECT_THAT(reason(), HasSubstr("pods of db-0-1 have ended in a row, the last as Failed"));
-  // Another operator knows of it.
+  // The backoff survives a restart of the operator.
   restart();
   EXPECT_LE(refuse("db-0-1", seconds(10)), 1);
   clock.advance(seconds(61));
   settle();
   EXPECT_EQ(condition("Ready"), "True/AllReady");
-  // That was long ago.
+  // After the member has recovered, the earlier failures cause no backoff.
   cluster.end("db-0-1", "Failed");
   settle();
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-TEST_F(EndedPods, AChangeThatMayHelpEndsTheBackoff) {
+TEST_F(EndedPods, CordoningTheNodeOrChangingTheTemplateEndsTheBackoff) {
   put(1, 3);
   cluster.end("db-0-1", "Failed");
   refuse("db-0-1", seconds(30));
   pass();
   const std::string refused = uidOf("db-0-1");
-  // Its node takes no more pods.
+  // Cordon the node that rejected the pods.
   view.nodes[base::Symbol("node-of-db-0-1")].unschedulable = true;
   settle();
   EXPECT_NE(uidOf("db-0-1"), refused);
@@ -128,7 +130,7 @@ TEST_F(EndedPods, AChangeThatMayHelpEndsTheBackoff) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// Pods that are refused one after another are one try.
+// Pods that are rejected one after another share one progress deadline.
 TEST_F(EndedPods, ARolloutWhosePodsAreRefusedHalts) {
   put(1, 3, withRollout("example.test/db:1", {{"progressDeadlineSeconds", 60}}));
   cluster.putGroup(

@@ -67,7 +67,7 @@ TEST_F(GroupEventsAndMetrics, ALateSwitchoverHasOneEventThatNamesTheConsequence)
   for (int i = 0; i < 5; ++i) pass();
   EXPECT_EQ(count("SwitchoverFailed"), 1U);
   EXPECT_THAT(last("SwitchoverFailed"), HasSubstr("connection refused), and keeps running"));
-  // Recorded again, because the consequence is another one.
+  // The event is recorded again, because the new policy changes the consequence.
   put(1, 3, switchover(withImage("example.test/db:2"), "Proceed"));
   EXPECT_EQ(count("SwitchoverFailed"), 2U);
   EXPECT_THAT(last("SwitchoverFailed"), HasSubstr("connection refused), and is stopped anyway"));
@@ -110,7 +110,7 @@ TEST_F(GroupEventsAndMetrics, AMemberThatFailsLongAfterItsUpdateDoesNotHaltTheRo
   settle();
   EXPECT_EQ(count("RolloutStuck"), 0U);
   EXPECT_THAT(condition("Progressing"), HasSubstr("True/"));
-  // In the middle of another one, too.
+  // Nor does such a failure halt an unfinished rollout before the deadline.
   more["template"] = withImage("example.test/db:3")["template"];
   unready.clear();
   settle();
@@ -139,7 +139,7 @@ TEST_F(GroupEventsAndMetrics, OperationsAreCounted) {
   EXPECT_EQ(metrics.value("stowage_operations_total", "operation=heal,result=success"), 1);
   put(1, 1, withImage("example.test/db:2"));
   EXPECT_EQ(metrics.value("stowage_operations_total", "operation=scalein,result=success"), 2);
-  // All are there from the start.
+  // Counters exist before they are first incremented.
   EXPECT_TRUE(metrics.hasFamily("stowage_quorum_guard_denied_total"));
 }
 
@@ -151,7 +151,7 @@ TEST_F(GroupEventsAndMetrics, RefusalsAreCountedByTheirReason) {
   EXPECT_EQ(metrics.value("stowage_quorum_guard_denied_total", "reason=budget"), 0);
 }
 
-// A drain was faster.
+// A drain evicts another member just before the operator's eviction arrives.
 TEST_F(GroupEventsAndMetrics, AnEvictionThatTheBudgetRefusesHasAnEvent) {
   put(1, 3);
   cluster.on_arrival = [&] {
@@ -182,7 +182,7 @@ TEST(HookStatesTest, RecordsEachEventOnceAndForgetsAnsweredQuestions) {
   const base::WallTime now{};
   EXPECT_EQ(talks.since("b", now), now);
   EXPECT_EQ(talks.since("b", now + std::chrono::seconds(5)), now);
-  EXPECT_FALSE(talks.end("b"));  // nobody was told of it
+  EXPECT_FALSE(talks.end("b"));  // no event was recorded for its start
   EXPECT_EQ(talks.since("b", now + std::chrono::seconds(5)), now + std::chrono::seconds(5));
   for (std::size_t i = 0; i < 2 * HookStates::kMaxEntries; ++i) {
     talks.begin(std::to_string(i));
@@ -191,7 +191,7 @@ TEST(HookStatesTest, RecordsEachEventOnceAndForgetsAnsweredQuestions) {
   EXPECT_LE(talks.size(), 2 * HookStates::kMaxEntries);
 }
 
-TEST(HookStatesTest, TheNextReconcileBeginsBehindTheSlowShard) {
+TEST(HookStatesTest, TheNextReconcileBeginsAfterTheSlowShard) {
   HookStates talks;
   EXPECT_EQ(talks.firstShard("u1", 3), 0);
   talks.resumeAfterShard("u1", 1);
@@ -199,7 +199,7 @@ TEST(HookStatesTest, TheNextReconcileBeginsBehindTheSlowShard) {
   EXPECT_EQ(talks.firstShard("u2", 3), 0);
   talks.resumeAfterShard("u1", 2);
   EXPECT_EQ(talks.firstShard("u1", 3), 0);
-  EXPECT_EQ(talks.firstShard("u1", 2), 1);  // it was scaled in
+  EXPECT_EQ(talks.firstShard("u1", 2), 1);  // the group was scaled in
   EXPECT_EQ(talks.firstShard("u1", 0), 0);
   talks.resetFirstShard("u1");
   EXPECT_EQ(talks.firstShard("u1", 3), 0);

@@ -27,8 +27,9 @@ class GroupFields : public GroupTest {
   }
 };
 
-// recovery.nodeLoss: a silent node may run its pods all the same; one that is fenced does not.
-TEST_F(GroupFields, APodOnAFencedNodeIsDeletedAfterItsGracePeriodAndNotOneOnASilentNode) {
+// With recovery.nodeLoss, an unreachable node may still be running its pods, but a fenced node is
+// not.
+TEST_F(GroupFields, APodIsDeletedAfterTheGracePeriodIfItsNodeIsFencedButNotIfUnreachable) {
   const Json spec = {
       {"recovery", {{"nodeLoss", "ReplaceWhenFenced"}, {"nodeLossGraceSeconds", 60}}}};
   put(1, 3, spec);
@@ -62,7 +63,7 @@ TEST_F(GroupFields, AMemberOnADeletedNodeIsUnavailable) {
   EXPECT_EQ(status()["shards"][0]["availableVoters"], 2);
   EXPECT_THAT(reason(), HasSubstr("on a node that is gone"));
   EXPECT_THAT(events.lines, Contains(HasSubstr("ReplicaLost")));
-  cluster.end("db-0-1", "Failed");  // by the garbage collector
+  cluster.end("db-0-1", "Failed");  // the pod garbage collector does this
   view.nodes.clear();
   settle();
   EXPECT_EQ(condition("Ready"), "True/AllReady");

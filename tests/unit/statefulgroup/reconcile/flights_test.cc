@@ -1,5 +1,5 @@
-// Operations on members: how the status remembers them while no pod has their record, how long they
-// took, and how long shards were at their minimum meanwhile.
+// Tests how the status tracks an operation on a member while no pod carries its annotation, how
+// long operations take, and how long shards stay at their minimum meanwhile.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/group_harness.h"
@@ -64,8 +64,9 @@ TEST_F(GroupFlights, RemovalsAndInPlaceUpdatesAreMeasured) {
   EXPECT_EQ(took("update"), 0);
 }
 
-// Its record is taken off a pod that the rollout has not come to when it is taken back.
-TEST_F(GroupFlights, AnUnwantedOperationCountsAsAbandoned) {
+// When a rollout is reverted, the operator removes the operation annotation from a pod that it has
+// not updated yet.
+TEST_F(GroupFlights, ARevertedOperationCountsAsAbandoned) {
   hooks.answer = [](const statefulgroup::HookRequest& request) -> statefulgroup::HookAnswer {
     if (request.verb != statefulgroup::HookVerb::kPreDisruption) return {};
     return {statefulgroup::HookAnswer::Kind::kWorking, "not now"};
@@ -83,7 +84,7 @@ TEST_F(GroupFlights, AnUnwantedOperationCountsAsAbandoned) {
   EXPECT_EQ(took("update"), 0);
 }
 
-TEST_F(GroupFlights, AMemberThatGetsANewVolumeIsBeingReplaced) {
+TEST_F(GroupFlights, AMemberThatGetsANewVolumeIsReportedAsReplacing) {
   Json more = withClaims();
   more["recovery"] = {{"volumeLoss", "Replace"}};
   more["persistentVolumeClaimRetentionPolicy"] = {{"whenReplaced", "Delete"}};
@@ -129,7 +130,7 @@ class GroupMinAvailableTimes : public GroupFlights {
   MinAvailableTimes::Seconds times() { return minAvailableTimes().at("ns/db"); }
 };
 
-TEST_F(GroupMinAvailableTimes, AnUpdateIsVoluntarilyAtTheMinimumAndNeverBelow) {
+TEST_F(GroupMinAvailableTimes, AnUpdateCountsAsVoluntaryTimeAtTheMinimumAndNeverBelowIt) {
   put(1, 3);
   cluster.putGroup("db", groupSpec(1, 3, withImage("example.test/db:2")));
   for (int i = 0; i < 60; ++i) {
@@ -155,7 +156,7 @@ TEST_F(GroupMinAvailableTimes, FailuresAreInvoluntary) {
   kubelet();
   pass();
   clock.advance(seconds(30));
-  EXPECT_THAT(times(), ElementsAre(0, 100, 0, 30));  // up to now, without another pass
+  EXPECT_THAT(times(), ElementsAre(0, 100, 0, 30));  // includes the time since the last reconcile
   unready.clear();
   settle();
   clock.advance(seconds(1000));
@@ -178,8 +179,8 @@ TEST_F(GroupMinAvailableTimes, AFailureDuringAnUpdateIsInvoluntary) {
   EXPECT_THAT(times(), ElementsAre(20, 0, 0, 30));
 }
 
-// The minimum is that of five members until two have left. The resize of a member that stays must
-// not count as the cause.
+// The minimum for five members applies until the removed ones have left. The resize of the
+// remaining member must not count as the cause of the shortage.
 TEST_F(GroupMinAvailableTimes, AnUnavailableLeavingMemberCountsUntilItHasLeft) {
   const auto spec = [](int replicas, const char* cpu) {
     Json all =
@@ -220,7 +221,8 @@ TEST_F(GroupMinAvailableTimes, AMinimumThatIsRaisedDuringAnUpdateIsInvoluntary) 
   EXPECT_GE(times()[MinAvailableTimes::kBelowInvoluntary], 7);
 }
 
-// Another client deletes a pod during an in-place update, and one that was never asked to leave.
+// Another client deletes a pod that is being updated in place, and pods that were never asked to
+// leave.
 TEST_F(GroupMinAvailableTimes, ADeletionByAnotherClientIsInvoluntary) {
   const auto spec = [](int replicas, const char* image) {
     Json more = withImage(image, "InPlaceOnly");

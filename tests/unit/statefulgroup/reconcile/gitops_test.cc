@@ -1,5 +1,5 @@
-// What docs/guides/gitops.md promises. The health script of that page runs in Lua 5.1, the language
-// of Argo CD's interpreter, on groups as the operator leaves them.
+// Checks the statements of docs/guides/gitops.md. The health script from that page runs in Lua 5.1,
+// the language of Argo CD's interpreter, on groups that the operator has reconciled.
 #include <gmock/gmock.h>
 
 #include <fstream>
@@ -36,7 +36,7 @@ std::string healthScript() {
 
 class GitOpsTools : public GroupTest {
  protected:
-  // Argo CD gives scripts none of Lua's libraries for strings.
+  // Runs the script without Lua's string library, which Argo CD does not provide.
   std::string health() {
     const CommandResult result = runCommand(
         {"lua5.1", "-"},
@@ -102,7 +102,7 @@ TEST_F(GitOpsTools, ARefusedTemplateAndALastingFailureAreDegraded) {
   EXPECT_EQ(health(), "Degraded");
 }
 
-TEST_F(GitOpsTools, OnlyALaterRestartTimeRestarts) {
+TEST_F(GitOpsTools, OnlyALaterRestartTimeRestartsPods) {
   Json more = withImage("example.test/db:1");
   put(1, 3, more);
   more["restartTime"] = "2026-05-02T00:00:00Z";
@@ -119,7 +119,7 @@ TEST_F(GitOpsTools, OnlyALaterRestartTimeRestarts) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-TEST_F(GitOpsTools, AChecksumRestartsOnlyIfAContainerReadsIt) {
+TEST_F(GitOpsTools, AChecksumAnnotationRestartsPodsOnlyIfAContainerReadsIt) {
   Json more = withImage("example.test/db:1", "InPlaceIfPossible");
   const auto putChecksum = [&](const char* checksum) {
     more["template"]["metadata"]["annotations"]["checksum/config"] = checksum;

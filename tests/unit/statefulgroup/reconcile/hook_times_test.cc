@@ -1,4 +1,4 @@
-// How long members' answers are waited for, and how often they are asked.
+// Tests how long the operator waits for hooks, and how often it calls them.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -17,7 +17,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-// The policy applies to the questions before and after a disruption.
+// The failure policy applies to the hooks both before and after a disruption.
 TEST_F(MemberHooksTest, ALateMemberBlocksTheRolloutUnlessThePolicyIsProceed) {
   put(1, 3, hook({}, "healthGates", "HTTP"));
   takeRemovals();
@@ -39,7 +39,7 @@ TEST_F(MemberHooksTest, ALateMemberBlocksTheRolloutUnlessThePolicyIsProceed) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-0"));
 }
 
-// The time that a health gate takes does not count for the switchover.
+// The time that a health gate takes does not count against the switchover's timeout.
 TEST_F(MemberHooksTest, EachHookHasATimeoutOfItsOwn) {
   bool gate = false;
   hooks.answer = [&](const HookRequest& request) -> HookAnswer {
@@ -115,13 +115,13 @@ TEST_F(MemberHooksTest, AReconcileWaitsForOneHangingAgentAndTheNextForAnother) {
   EXPECT_EQ(ended, "asked to go");
 }
 
-// The answer is recorded although the pod has changed since the question.
+// The answer is recorded although the pod has changed since the hook was called.
 TEST_F(MemberHooksTest, AMemberThatHasJoinedAndCaughtUpIsNotAskedAgain) {
   const Json more = hook(hook({}, "membership", "HTTP"), "healthGates", "HTTP");
   put(1, 3, more);
   hooks.asked.clear();
   hooks.answer = [&](const HookRequest& request) -> HookAnswer {
-    // As its node reports it.
+    // Change the pod while the hook is running.
     cluster.setRole(request.subject.meta.name.str(), "follower");
     return {};
   };
@@ -135,7 +135,7 @@ TEST_F(MemberHooksTest, AMemberWhoseContainersWereRestartedIsAskedAgain) {
   put(1, 3, hook({}, "healthGates", "HTTP"));
   std::map<std::string, int> asked_after_start;
   bool restarted = false;
-  // As its node reports it.
+  // Reports a container restart, as the kubelet would.
   const auto restart = [&](const std::string& pod) {
     Json statuses = (*cluster.find(Resource::kPods, pod))["status"]["containerStatuses"];
     statuses[0]["restartCount"] = statuses[0]["restartCount"].get<int>() + 1;

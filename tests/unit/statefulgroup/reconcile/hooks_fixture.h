@@ -18,7 +18,7 @@ inline Json hook(Json more, const char* field, const char* mode) {
   return more;
 }
 
-// The question whether a member has caught up, after its update to the second image.
+// Returns true for the post-restart request of a member that runs the second image.
 inline bool isAfterUpdate(const statefulgroup::HookRequest& request) {
   return request.verb == statefulgroup::HookVerb::kPostRestart &&
          request.subject.containers.front().image == "example.test/db:2";
@@ -26,7 +26,7 @@ inline bool isAfterUpdate(const statefulgroup::HookRequest& request) {
 
 class MemberHooksTest : public GroupTest {
  protected:
-  // With volumes, and a membership that agents are asked about.
+  // Adds a claim template and HTTP membership hooks to `more`.
   static Json members(Json more = Json::object()) {
     return hook(withClaims(std::move(more)), "membership", "HTTP");
   }
@@ -39,7 +39,8 @@ class MemberHooksTest : public GroupTest {
     takeRemovals();
     hooks.asked.clear();
   }
-  // It finds no node again, and the group has given up waiting.
+  // Fails the pod, keeps its replacement unschedulable, and advances the clock until the operator
+  // stops waiting for it.
   void loseForGood(const std::string& pod) {
     unschedulable = {pod};
     cluster.end(pod, "Failed");

@@ -25,7 +25,7 @@ TEST_F(MemberHooksTest, TheLeaderIsReplacedOnlyAfterItHasSwitchedOver) {
   EXPECT_THAT(hooks.asked, Contains("switchover db-0-1"));
   EXPECT_THAT(reason(), HasSubstr("switchover of db-0-1"));
   EXPECT_EQ(condition("Ready"), "False/Progressing");
-  // It says that it has: that alone is not believed. Then the roles do.
+  // The agent has reported success, but the operator waits until the roles change.
   cluster.setRole("db-0-1", "follower");
   cluster.setRole("db-0-0", "leader");
   settle();
@@ -33,7 +33,7 @@ TEST_F(MemberHooksTest, TheLeaderIsReplacedOnlyAfterItHasSwitchedOver) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// kubectl stowage replace.
+// `kubectl stowage replace` sets this annotation.
 TEST_F(MemberHooksTest, ALeaderSwitchesOverBeforeARequestedReplacement) {
   Json spec = hook({}, "switchover", "HTTP");
   form(spec);
@@ -106,7 +106,7 @@ TEST_F(MemberHooksTest, MembersLeaveBeforeTheirPodsAreDeletedAndTheirClaimsAreQu
   settle();
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-4", "db-0-3"));
   EXPECT_THAT(hooks.asked, Contains("leave db-0-3"));
-  // Scaled out again: no new member gets the volume of the removed one.
+  // After scaling out again, a new member must not get the volume of a removed one.
   put(1, 5, more);
   EXPECT_EQ(status()["totalReplicas"], 3);
   EXPECT_THAT(reason(), HasSubstr("belongs to a former member"));
@@ -119,14 +119,14 @@ TEST_F(MemberHooksTest, MembersLeaveBeforeTheirPodsAreDeletedAndTheirClaimsAreQu
   EXPECT_EQ(status()["totalReplicas"], 5);
 }
 
-TEST_F(MemberHooksTest, AMemberThatMayHaveLeftIsRemovedEvenIfItIsWantedAgain) {
+TEST_F(MemberHooksTest, AMemberThatMayHaveLeftIsRemovedEvenAfterScalingBackOut) {
   Json more = hook({}, "membership", "HTTP");
   put(1, 5, more);
   hooks.answer = [](const HookRequest& request) -> HookAnswer {
     if (request.verb == HookVerb::kLeave) return {HookAnswer::Kind::kWorking, ""};
     return {};
   };
-  put(1, 3, more);  // asked, and no answer yet
+  put(1, 3, more);  // leave is called but does not finish
   hooks.answer = nullptr;
   takeRemovals();
   const std::string uid = uidOf("db-0-4");
@@ -208,7 +208,7 @@ TEST_F(MemberHooksTest, HealthGatesDelayTheRolloutWhileAMemberCatchesUp) {
   EXPECT_THAT(hooks.asked, Contains("pre-disruption db-0-0"));
 }
 
-TEST_F(MemberHooksTest, QuestionsByAnnotationAreAnsweredByAnnotation) {
+TEST_F(MemberHooksTest, HooksInAnnotationModeUseOnlyAnnotations) {
   form(hook({}, "switchover", "PodAnnotation"));
   put(1, 3, hook(withImage("example.test/db:2"), "switchover", "PodAnnotation"));
   const Json* pod = cluster.find(Resource::kPods, "db-0-1");
@@ -219,7 +219,7 @@ TEST_F(MemberHooksTest, QuestionsByAnnotationAreAnsweredByAnnotation) {
   asAnotherClient([&] { cluster.patch({Resource::kPods, "ns", "db-0-1"}, "", answer.dump()); });
   takeRemovals();
   settle();
-  EXPECT_THAT(takeRemovals(), IsEmpty());  // somebody else must be leader, too
+  EXPECT_THAT(takeRemovals(), IsEmpty());  // another member must also become the leader
   cluster.setRole("db-0-1", "follower");
   cluster.setRole("db-0-2", "leader");
   settle();

@@ -1,6 +1,5 @@
-// Updates of pods as they are, on a simulated cluster that judges every write by the invariants:
-// a restart in place is a disruption like any other, a resize is none, and neither is done before
-// the node has done it.
+// Tests in-place updates, and checks every write against the invariants. An in-place restart is a
+// disruption, and a resize is not. Neither is complete until the kubelet has applied it.
 #include <gmock/gmock.h>
 
 #include <set>
@@ -26,7 +25,8 @@ Json inPlace(const char* image, const char* policy = "InPlaceIfPossible") {
   return withImage(image, policy);
 }
 
-// One cpu and more, by the policy of the container or without a restart.
+// Returns a spec that requests `cpu` CPUs. If `restarts` is true, the resizePolicy restarts the
+// container.
 Json withCpu(int cpu, bool restarts = false, const char* policy = "InPlaceIfPossible") {
   Json more = withImage("example.test/db:1", policy);
   Json& container = more["template"]["spec"]["containers"][0];
@@ -45,7 +45,7 @@ class GroupInPlace : public GroupTest {
     return uids;
   }
   Json pod(const std::string& name) const { return *cluster.find(Resource::kPods, name); }
-  // Passes alone, while the nodes do nothing.
+  // Reconciles repeatedly while the kubelets do nothing.
   void passes() {
     for (int i = 0; i < 20; ++i) {
       pass();
@@ -54,7 +54,7 @@ class GroupInPlace : public GroupTest {
   }
 };
 
-TEST_F(GroupInPlace, ImagesAreChangedInOnePodAfterAnotherAndInTheLeadersLast) {
+TEST_F(GroupInPlace, ImagesAreChangedInOnePodAtATimeWithTheLeaderLast) {
   putWithRoles({"follower", "follower", "leader"});
   const auto before = uids();
   put(1, 3, inPlace("example.test/db:2"));
@@ -72,7 +72,8 @@ TEST_F(GroupInPlace, ImagesAreChangedInOnePodAfterAnotherAndInTheLeadersLast) {
   EXPECT_EQ(minAvailable(), 2);
 }
 
-// The API server has taken the change, and the pod is as ready as before: nothing is done yet.
+// The API server has accepted the change and the pod is still ready, but its containers have not
+// restarted yet.
 TEST_F(GroupInPlace, NoOtherMemberIsUpdatedBeforeTheNodeHasRestartedTheContainers) {
   put(1, 3);
   cluster.putGroup("db", groupSpec(1, 3, inPlace("example.test/db:2")));
@@ -87,7 +88,7 @@ TEST_F(GroupInPlace, NoOtherMemberIsUpdatedBeforeTheNodeHasRestartedTheContainer
   EXPECT_EQ(minAvailable(), 3);
   cluster.drain("db-0-0");
   EXPECT_FALSE(cluster.isTerminating("db-0-0"));
-  // The next operator waits, too.
+  // A restarted operator also waits.
   restart();
   passes();
   EXPECT_THAT(takeChanges(), IsEmpty());
@@ -95,13 +96,13 @@ TEST_F(GroupInPlace, NoOtherMemberIsUpdatedBeforeTheNodeHasRestartedTheContainer
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-TEST_F(GroupInPlace, NoContainerIsRestartedAgainstTheBudgetOrTheMinimum) {
+TEST_F(GroupInPlace, NoContainerIsRestartedIfThatViolatesTheBudgetOrTheMinimum) {
   put(1, 3);
   unready = {"db-0-0"};
   kubelet();
   cluster.putGroup("db", groupSpec(1, 3, inPlace("example.test/db:2")));
   unready.clear();
-  // A drain is faster, between the raise of the budget and the restart.
+  // A single replica is restarted only with singleReplica: Allow.
   put(1, 1);
   takeChanges();
   put(1, 1, inPlace("example.test/db:2"));
@@ -117,8 +118,8 @@ TEST_F(GroupInPlace, NoContainerIsRestartedAgainstTheBudgetOrTheMinimum) {
 TEST_F(GroupInPlace, ARestartWaitsForAnEarlierDrain) {
   put(1, 3);
   cluster.putGroup("db", groupSpec(1, 3, inPlace("example.test/db:2")));
-  pass();  // the revision
-  pass();  // the record
+  pass();  // creates the revision
+  pass();  // records the operation on the pod
   ASSERT_TRUE(pod("db-0-2")["metadata"]["annotations"].contains("stowage.dev/operation"));
   cluster.drain("db-0-0");
   cluster.countHealthy();
@@ -128,7 +129,7 @@ TEST_F(GroupInPlace, ARestartWaitsForAnEarlierDrain) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The eviction API does not judge a restart, and the caches may be behind.
+// A restart does not go through the Eviction API, and the caches may be stale.
 TEST_F(GroupInPlace, TheOtherMembersAreReadLiveBeforeARestart) {
   put(1, 3);
   cluster.putGroup("db", groupSpec(1, 3, inPlace("example.test/db:2")));
@@ -203,8 +204,7 @@ TEST_F(GroupInPlace, HooksAreCalledAroundARestart) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// Else an agent that keeps its word, and takes the same id for the same request, says at once that
-// all is done.
+// Otherwise an agent that deduplicates requests by their ID would report success at once.
 TEST_F(GroupInPlace, EachRestartHasAnOperationIdOfItsOwn) {
   const auto hooked = [](const char* image) {
     Json more = inPlace(image);
@@ -276,7 +276,7 @@ TEST_F(GroupInPlace, AResizeDisruptsNothingAndIsDoneInOnePodAfterAnother) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
   for (const std::string& name : pods())
     EXPECT_EQ(pod(name)["status"]["containerStatuses"][0]["restartCount"], 0) << name;
-  // A resize needs no consent, not even that for the only replica.
+  // A resize is not a disruption, so even a single replica needs no singleReplica: Allow.
   put(1, 1, withCpu(2));
   put(1, 1, withCpu(3));
   EXPECT_EQ(condition("Ready"), "True/AllReady");
@@ -349,7 +349,8 @@ TEST_F(GroupInPlace, InPlaceOnlyRecreatesNoPodForAResize) {
   EXPECT_EQ(condition("Progressing"), "False/ProgressDeadlineExceeded");
 }
 
-// One more change while a container is about to be restarted: it is still that pod's turn.
+// The spec changes again while a container is about to restart. The operator must finish that pod
+// first.
 TEST_F(GroupInPlace, AnotherChangeDuringARestartRestartsNoOtherMember) {
   put(1, 5);
   cluster.putGroup("db", groupSpec(1, 5, inPlace("example.test/db:2")));
@@ -380,8 +381,9 @@ TEST_F(GroupInPlace, AChangeThatIsWithdrawnAtOnceIsComplete) {
   EXPECT_EQ(pod("db-0-2")["status"]["containerStatuses"][0]["restartCount"], 0);
 }
 
-// An operator crashed after it had recorded the next change, and a user withdrew that change. The
-// same record says which containers the node has yet to restart for the change before.
+// The operator crashed after it had recorded the next change on the pod, and a user reverted that
+// change. The same annotation lists the containers that have yet to restart for the previous
+// change.
 TEST_F(GroupInPlace, APendingRestartIsRememberedWhenALaterChangeIsWithdrawn) {
   put(1, 5);
   cluster.putGroup("db", groupSpec(1, 5, inPlace("example.test/db:2")));
@@ -401,7 +403,7 @@ TEST_F(GroupInPlace, APendingRestartIsRememberedWhenALaterChangeIsWithdrawn) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// Else two were away at once.
+// Otherwise two members would be unavailable at once.
 TEST_F(GroupInPlace, AMemberThatRestartsLeavesBeforeTheOthers) {
   put(1, 5);
   for (const std::string& name : pods())
@@ -427,8 +429,8 @@ TEST_F(GroupInPlace, NoMoreShardsThanAllowedAreUpdatedAtOnce) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// Once the node has the resources, it restarts the containers. No other member may restart at that
-// time.
+// Once the node has the resources, it restarts the containers. No other member may be restarting at
+// that time.
 TEST_F(GroupInPlace, ADelayedRestartIsRememberedWhenTheRolloutHalts) {
   put(1, 3, withCpu(1, true, "InPlaceOnly"));
   deferred = {"db-0-0", "db-0-1", "db-0-2"};

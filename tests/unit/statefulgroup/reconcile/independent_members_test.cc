@@ -23,7 +23,8 @@ class IndependentMembers : public GroupVolumes {
     const Json* found = cluster.find(Resource::kPods, pod);
     return found == nullptr ? "" : (*found)["spec"]["containers"][0]["image"].get<std::string>();
   }
-  // Claims of refused pods do not make their members count.
+  // Checks that a member that stays unready is replaced while admission rejects the pods of two new
+  // members. Their claims must not make those members count.
   void expectWhoHangsIsReplacedBesideRefusedOnes(const Json& more) {
     put(1, 3, more);
     cluster.admission = [](const Json& pod) {
@@ -40,8 +41,8 @@ class IndependentMembers : public GroupVolumes {
   }
 };
 
-// The pod may terminate at any time or never, because its node does not answer.
-TEST_F(IndependentMembers, AnUpdateFixesMembersWhileAPodHangsOnASilentNode) {
+// The pod's node is unreachable, so the pod may finish terminating at any time, or never.
+TEST_F(IndependentMembers, AnUpdateFixesMembersWhileAPodHangsOnAnUnreachableNode) {
   put(1, 3);
   unready = {"db-0-1"};
   cluster.setReady("db-0-1", false);
@@ -93,7 +94,7 @@ TEST_F(IndependentMembers, WithOrderedReadyAnUnavailableMemberDoesNotDelayRecrea
   EXPECT_THAT(pods(), SizeIs(3));
 }
 
-TEST_F(IndependentMembers, AClaimThatMayNotGrowDoesNotDelayTheOthers) {
+TEST_F(IndependentMembers, AClaimThatCannotGrowDoesNotDelayTheOthers) {
   put(1, 3, claimsOf("1Gi"));
   have("1Gi");
   cluster.fixed_claim = "data-db-0-0";
@@ -107,7 +108,7 @@ TEST_F(IndependentMembers, AClaimThatMayNotGrowDoesNotDelayTheOthers) {
   EXPECT_EQ(claim("data-db-0-2")["resources"]["requests"]["storage"], "2Gi");
 }
 
-// As with all that is refused in place.
+// The operator recreates the pod whenever the API server refuses an in-place change.
 TEST_F(IndependentMembers, MembersAreRecreatedIfTheApiServerRefusesAMetadataPatch) {
   put(1, 3);
   cluster.admission = [](const Json& pod) {
@@ -133,7 +134,7 @@ TEST_F(IndependentMembers, ALeavingMemberWithoutLabelsIsFoundAndRemoved) {
   EXPECT_THAT(claims(), SizeIs(3));
 }
 
-// A policy of the cluster may want budgets its own way.
+// An admission policy may mutate the budgets that the operator writes.
 TEST_F(IndependentMembers, ABudgetThatAPolicyChangesBackIsReported) {
   cluster.budget_mutation = [](Json& budget) {
     budget["spec"]["unhealthyPodEvictionPolicy"] = "AlwaysAllow";
@@ -150,7 +151,7 @@ TEST_F(IndependentMembers, ABudgetThatAPolicyChangesBackIsReported) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
-// The definition of the cluster may be another one than ours.
+// The cluster's CustomResourceDefinition may allow values that this operator does not know.
 TEST_F(IndependentMembers, AnUnreadableGroupIsReportedAndCanBeDeleted) {
   put(1, 3);
   takeRemovals();
@@ -182,7 +183,7 @@ TEST_F(IndependentMembers, TheClaimRetentionOfAnUnreadableGroupApplies) {
   }
 }
 
-// A webhook for Services that hangs, say.
+// This happens, for example, when an admission webhook for Services hangs.
 TEST_F(IndependentMembers, SlowServicesDoNotUseUpTheTimeForCreations) {
   put(1, 3);
   asAnotherClient([&] {
@@ -205,7 +206,7 @@ TEST_F(IndependentMembers, AWebhookWithoutDryRunSupportDoesNotRejectTheTemplate)
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// Others have their turn meanwhile.
+// The reconcile must end so that other groups can be reconciled.
 TEST_F(IndependentMembers, AReconcileEndsInTimeAlthoughAllCreationsAreRefused) {
   cluster.no_pods = statefulgroup::Answer();
   cluster.no_pods->code = base::Code::kForbidden;
@@ -242,7 +243,7 @@ TEST_F(IndependentMembers, MembersThatRefuseAPatchAreRecreatedShardByShard) {
 }
 
 // The first member may have to bootstrap the shard for the others.
-TEST_F(IndependentMembers, WithOrderedReadyTheFirstMemberStartsAloneAfterALossOfAll) {
+TEST_F(IndependentMembers, WithOrderedReadyTheFirstMemberStartsAloneAfterAllHaveFailed) {
   put(1, 3, {{"startup", {{"policy", "OrderedReady"}}}});
   clock.advance(minutes(5));
   for (const std::string& pod : pods()) cluster.end(pod, "Failed");
@@ -254,7 +255,7 @@ TEST_F(IndependentMembers, WithOrderedReadyTheFirstMemberStartsAloneAfterALossOf
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// It may be the last that has anything.
+// The slow member may hold the last copy of the data.
 TEST_F(IndependentMembers, ASlowMemberKeepsItsPodWhileNoPodCanBeCreated) {
   put(1, 3, {{"recovery", {{"memberReadyTimeoutSeconds", 300}}}});
   cluster.no_pods = statefulgroup::Answer();
@@ -308,7 +309,7 @@ TEST_F(IndependentMembers, WithOrderedReadyTheFirstMemberStartsAloneWhileTheLast
     for (const std::string& pod : pods()) cluster.remove({Resource::kPods, "ns", pod}, {});
   });
   pass();
-  kubelet();  // two of them end
+  kubelet();  // two of the three pods finish terminating
   pass();
   EXPECT_THAT(pods(), ElementsAre("db-0-0", "db-0-2"));
 }

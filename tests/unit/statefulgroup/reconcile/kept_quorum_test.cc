@@ -41,7 +41,7 @@ TEST_F(KeptQuorum, ABrieflyUnreadyMemberIsNotReplacedDuringAStuckUpdate) {
   EXPECT_THAT(takeRemovals(), IsEmpty());
 }
 
-// Without a PodDisruptionBudget the eviction API allows every eviction.
+// Without a PodDisruptionBudget, the Eviction API allows every eviction.
 TEST_F(KeptQuorum, WithoutABudgetAMemberThatFailsWhileAgentsAreAskedStopsTheEviction) {
   Json more = hook({{"disruption", {{"budget", "None"}}}}, "healthGates", "HTTP");
   put(1, 3, more);
@@ -61,7 +61,7 @@ TEST_F(KeptQuorum, WithoutABudgetAMemberThatFailsWhileAgentsAreAskedStopsTheEvic
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// No member follows to a revision at which another one does not become available.
+// While one member does not become available at a revision, no other member moves to that revision.
 TEST_F(KeptQuorum, AMemberThatFailsDuringAStuckUpdateKeepsItsRevision) {
   put(1, 3);
   bad_images = {"example.test/db:bad"};
@@ -110,8 +110,8 @@ TEST_F(KeptQuorum, AMemberRecreatedAtItsOldRevisionKeepsItWhenTheStuckOneIsRecre
   EXPECT_EQ(condition("Available"), "True/QuorumHeld");
 }
 
-// Software may refuse to go back.
-TEST_F(KeptQuorum, AMemberAtAWithdrawnRevisionIsRecreatedThere) {
+// The application may not support a downgrade.
+TEST_F(KeptQuorum, AMemberAtAWithdrawnRevisionIsRecreatedAtThatRevision) {
   put(1, 3);
   Json canary = withImage("example.test/db:2");
   canary["updateStrategy"]["rollingUpdate"]["partition"] = 2;
@@ -155,8 +155,8 @@ TEST_F(KeptQuorum, TheNextShardWaitsUntilAMemberHasCaughtUp) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2"));
 }
 
-// It may have data to hand over, which a peer knows nothing of.
-TEST_F(KeptQuorum, NoPeerIsAskedWhileTheLeavingMemberWorks) {
+// The leaving member may have data to hand over that its peers do not know about.
+TEST_F(KeptQuorum, NoPeerIsAskedWhileTheLeavingMemberReportsProgress) {
   const Json more = hook(members(), "healthGates", "HTTP");
   put(1, 5, more);
   bool may = false;
@@ -194,7 +194,7 @@ TEST_F(KeptQuorum, NoPeerIsAskedAfterOneFailureOfTheLeavingMember) {
   EXPECT_THAT(agents, ElementsAre("db-0-4"));
 }
 
-// Agents may be there before the gates are asked for.
+// The pods may already have agents when the health gates are enabled.
 TEST_F(KeptQuorum, ALeaderSwitchesOverBeforeItsHealthGateHasEverAnswered) {
   form(hook({}, "switchover", "HTTP"));
   Json next = hook(withImage("example.test/db:2"), "switchover", "HTTP");
@@ -202,7 +202,7 @@ TEST_F(KeptQuorum, ALeaderSwitchesOverBeforeItsHealthGateHasEverAnswered) {
   EXPECT_THAT(hooks.asked, ::testing::Contains("switchover db-0-1"));
 }
 
-TEST_F(KeptQuorum, AShardThatIsWantedAgainKeepsItsVolumes) {
+TEST_F(KeptQuorum, ARemovedShardThatIsAddedBackKeepsItsVolumes) {
   for (const char* kept : {"Delete", "Retain"}) {
     const Json more = members({{"shardScaleInPolicy", "Allow"},
                                {"persistentVolumeClaimRetentionPolicy", {{"whenScaled", kept}}}});
@@ -220,7 +220,8 @@ TEST_F(KeptQuorum, AShardThatIsWantedAgainKeepsItsVolumes) {
   }
 }
 
-// Their consensus counts those two as well: of five only two may be away, and they are.
+// The two absent members still belong to the consensus. A shard of five can lose only two, so no
+// other member may be removed.
 TEST_F(KeptQuorum, AbsentWantedMembersCountForTheBudget) {
   put(1, 5, members());
   for (const char* pod : {"db-0-0", "db-0-1"}) {
@@ -234,7 +235,7 @@ TEST_F(KeptQuorum, AbsentWantedMembersCountForTheBudget) {
   EXPECT_THAT(takeRemovals(), IsEmpty());
 }
 
-// A registry policy that rewrites images makes of the wanted one another.
+// A registry policy rewrites images, so the pod's image never equals the one in the template.
 TEST_F(KeptQuorum, AnImageThatAdmissionRewritesIsPatchedOnce) {
   cluster.mutation = [](Json& pod) {
     std::string image = pod["spec"]["containers"][0]["image"];
@@ -243,7 +244,7 @@ TEST_F(KeptQuorum, AnImageThatAdmissionRewritesIsPatchedOnce) {
   put(1, 3);
   takeChanges();
   cluster.putGroup("db", groupSpec(1, 3, withImage("example.test/db:2", "InPlaceIfPossible")));
-  // The nodes have done nothing yet.
+  // Reconcile while the kubelets do nothing.
   for (int i = 0; i < 20; ++i) {
     pass();
     cluster.countHealthy();
@@ -253,8 +254,9 @@ TEST_F(KeptQuorum, AnImageThatAdmissionRewritesIsPatchedOnce) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// kubectl debug --copy-to --keep-labels: the budget finds one more than there are.
-TEST_F(KeptQuorum, ACopyOfAMemberIsNoMember) {
+// `kubectl debug --copy-to --keep-labels` creates such a copy. The budget selects the copy too, so
+// minAvailable must rise by one.
+TEST_F(KeptQuorum, ACopyOfAMembersPodRaisesTheBudget) {
   put(1, 3);
   EXPECT_EQ(minAvailable(), 2);
   Json copy = *cluster.find(Resource::kPods, "db-0-1");
@@ -270,8 +272,8 @@ TEST_F(KeptQuorum, ACopyOfAMemberIsNoMember) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// One that was made of a member's YAML has its owner, too.
-TEST_F(KeptQuorum, AnOwnedCopyOfAMemberDoesNotKeepItsGroup) {
+// A pod that was created from a member's YAML also has the member's owner reference.
+TEST_F(KeptQuorum, AnOwnedCopyOfAMemberDoesNotBlockTheDeletionOfTheGroup) {
   put(1, 3);
   const Json copy = *cluster.find(Resource::kPods, "db-0-1");
   asAnotherClient([&] {

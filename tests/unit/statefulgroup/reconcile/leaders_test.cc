@@ -1,5 +1,5 @@
-// Roles of cardinality One: who gets the label, when a leader may be disrupted, and how its role
-// moves when its node is drained.
+// Tests roles of cardinality One: which pod gets the label, when a leader may be disrupted, and how
+// the role moves when the leader's node is drained.
 #include <gmock/gmock.h>
 
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"
@@ -19,7 +19,7 @@ using ::testing::SizeIs;
 
 class ShardLeaders : public MemberHooksTest {
  protected:
-  // Agents accept a switchover, and the test says what becomes of it.
+  // The agents accept every switchover, and each test decides the result of the election.
   ShardLeaders() {
     hooks.answer = [this](const HookRequest& request) -> HookAnswer {
       if (request.verb != HookVerb::kSwitchover) return {};
@@ -34,7 +34,7 @@ class ShardLeaders : public MemberHooksTest {
     more["roleProbe"] = {{"source", "HTTP"}, {"http", {{"port", 7000}}}};
     return hook(std::move(more), "switchover", "HTTP");
   }
-  // One reconcile, and the next ones that follow from its writes. No time passes.
+  // Reconciles until the operator has reacted to its own writes, without advancing the clock.
   void react() {
     for (int i = 0; i < 4; ++i) pass();
     EXPECT_THAT(checker.violations(), IsEmpty());
@@ -60,7 +60,7 @@ class ShardLeaders : public MemberHooksTest {
   kubeapi::hooks::Request told_;
 };
 
-TEST_F(ShardLeaders, TheHighestTermAloneHasTheLabel) {
+TEST_F(ShardLeaders, OnlyTheLeaderOfTheHighestTermHasTheLabel) {
   cluster.reportRole("db-0-1", "leader", 2);
   cluster.reportRole("db-0-2", "follower", 2);
   react();
@@ -82,7 +82,7 @@ TEST_F(ShardLeaders, TheLabelMovesAtOnceIfAPodIsDeletedBeforeTheCachesShowItsLas
   EXPECT_THAT(labelled(), ElementsAre("db-0-2"));
 }
 
-TEST_F(ShardLeaders, InOneTermTheLabelStaysUntilItsPodStepsDown) {
+TEST_F(ShardLeaders, WithinOneTermTheLabelStaysUntilItsPodStepsDown) {
   elect("db-0-2", 2);
   cluster.reportRole("db-0-0", "leader", 2);
   react();
@@ -92,13 +92,13 @@ TEST_F(ShardLeaders, InOneTermTheLabelStaysUntilItsPodStepsDown) {
   EXPECT_THAT(labelled(), ElementsAre("db-0-0"));
 }
 
-TEST_F(ShardLeaders, NoPodGetsTheLabelWhileAnotherCannotLoseIt) {
+TEST_F(ShardLeaders, NoPodGetsTheLabelWhileItCannotBeRemovedFromAnother) {
   cluster.policy = [](const Json& pod) { return pod["metadata"]["name"] == "db-0-0" ? "no" : ""; };
   elect("db-0-1", 2);
   EXPECT_THAT(labelled(), ElementsAre("db-0-0"));
 }
 
-TEST_F(ShardLeaders, ANewOperatorTakesTheLabelFromALeaderThatDoesNotAnswer) {
+TEST_F(ShardLeaders, ARestartedOperatorRemovesTheLabelFromALeaderThatDoesNotAnswer) {
   cluster.mark("db-0-0", kReportedRole, false);
   restart();
   react();
@@ -136,8 +136,8 @@ TEST_F(ShardLeaders, ASwitchoverKeepsTheGroupAvailableUntilItsTimeout) {
   EXPECT_EQ(condition("Available"), "False/NoLeader");
 }
 
-// The successor's label would wait for the write.
-TEST_F(ShardLeaders, TheStatusWaitsAMomentBetweenTwoLeaders) {
+// Writing the status would delay the label of the new leader.
+TEST_F(ShardLeaders, TheStatusUpdateIsBrieflyDelayedBetweenTwoLeaders) {
   cordon("db-0-0");
   react();
   const Json before = status();
@@ -149,7 +149,7 @@ TEST_F(ShardLeaders, TheStatusWaitsAMomentBetweenTwoLeaders) {
   EXPECT_NE(status(), before);
 }
 
-TEST_F(ShardLeaders, TheConditionHasTheWordsOfAnAgentThatWaits) {
+TEST_F(ShardLeaders, TheConditionIncludesTheMessageOfAWaitingAgent) {
   for (const std::string& pod : pods()) {
     cluster.mark(pod, kReportedRole, false);
     cluster.setReady(pod, false);
@@ -190,7 +190,7 @@ TEST_F(ShardLeaders, AKeptLabelMovesToTheFirstMemberThatReportsTheRole) {
   EXPECT_THAT(labelled(), ElementsAre("db-0-1"));
 }
 
-TEST_F(ShardLeaders, TheLabelFollowsAnUnheardElectionWhenTheAgentsAnswerAgain) {
+TEST_F(ShardLeaders, TheLabelFollowsAMissedElectionWhenTheAgentsAnswerAgain) {
   for (const std::string& pod : pods()) cluster.mark(pod, kCutOff, true);
   cluster.reportRole("db-0-1", "leader", 2);
   settle();
@@ -268,7 +268,7 @@ TEST_F(ShardLeaders, TheRoleDoesNotMoveBackAndForthBetweenCordonedNodes) {
   for (const std::string& pod : pods()) cordon(pod);
   react();
   EXPECT_THAT(ids_, IsEmpty());
-  // The system never elects the candidate.
+  // The application never elects the suggested candidate.
   cordon("db-0-2", false);
   react();
   elect("db-0-1", 2);
@@ -308,7 +308,7 @@ TEST_F(ShardLeaders, NoMemberIsUpdatedBetweenTwoLeadersOfAHandover) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2"));
 }
 
-TEST_F(ShardLeaders, ADrainDuringTheSwitchoverOfAnUpdateAsksNothingNew) {
+TEST_F(ShardLeaders, ADrainDuringTheSwitchoverOfAnUpdateRequestsNoSecondSwitchover) {
   put(1, 3, probed(withImage("example.test/db:2")));
   ASSERT_THAT(ids_, SizeIs(1));
   cordon("db-0-0");

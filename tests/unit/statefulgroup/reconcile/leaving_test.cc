@@ -44,7 +44,8 @@ class LeavingMembers : public MemberHooksTest {
   }
 };
 
-// Five voters are counted, and three pods are there: without another member the shard is lost.
+// The consensus still has five voters, but only three have pods. Disrupting one more would break
+// the quorum.
 TEST_F(LeavingMembers, AMemberScaledInDuringHibernationIsRemovedByAPeer) {
   put(1, 5, members());
   put(1, 5, members({{"runPolicy", "Hibernated"}}));
@@ -67,7 +68,7 @@ TEST_F(LeavingMembers, AMemberScaledInDuringHibernationIsRemovedByAPeer) {
   EXPECT_EQ(minAvailable(), 2);
   EXPECT_THAT(takeRemovals(), SizeIs(3));
   EXPECT_EQ(condition("Ready"), "True/AllReady");
-  // Once is enough.
+  // A restarted operator does not call leave again.
   hooks.asked.clear();
   restart();
   settle();
@@ -85,7 +86,7 @@ TEST_F(LeavingMembers, AClaimIsDeletedOnlyAfterItsMemberHasLeft) {
   EXPECT_THAT(claims(), SizeIs(3));
 }
 
-TEST_F(LeavingMembers, AGroupWithoutAMemberLeftAsksNoAgent) {
+TEST_F(LeavingMembers, DisablingMembershipHooksUnblocksAGroupWithLeavingMembers) {
   put(1, 3, members());
   refuseLeaving(true);
   put(1, 1, members());
@@ -96,7 +97,8 @@ TEST_F(LeavingMembers, AGroupWithoutAMemberLeftAsksNoAgent) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The operator died between marking the claim and recording that the member leaves.
+// The operator crashed after it had annotated the claim, and before it recorded that the member is
+// leaving.
 TEST_F(LeavingMembers, AMemberThatStaysKeepsItsVolume) {
   put(1, 5, members());
   asAnotherClient([&] {
@@ -125,7 +127,7 @@ TEST_F(LeavingMembers, AnObsoleteOperationDelaysNoOtherMember) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// One voter of three has no quorum: the others are recreated so that they can leave.
+// One voter of three is not a quorum, so the other members are recreated in order to leave.
 TEST_F(LeavingMembers, AMemberNeededForTheQuorumIsRecreatedToLeave) {
   const Json one = members({{"disruption", {{"singleReplica", "Allow"}}}});
   put(1, 3, members());
@@ -138,7 +140,7 @@ TEST_F(LeavingMembers, AMemberNeededForTheQuorumIsRecreatedToLeave) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The node that it waits for is held by one that is to leave.
+// The pending pod may need the node that a leaving member occupies.
 TEST_F(LeavingMembers, ALeavingMemberFreesItsNodeForAPendingOne) {
   put(1, 5);
   unschedulable = {"db-0-1"};
@@ -148,7 +150,7 @@ TEST_F(LeavingMembers, ALeavingMemberFreesItsNodeForAPendingOne) {
   EXPECT_THAT(pods(), ElementsAre("db-0-0", "db-0-1", "db-0-2")) << reason();
 }
 
-TEST_F(LeavingMembers, AMemberWantedAgainJoinsWithANewVolumeWithWhenScaledDelete) {
+TEST_F(LeavingMembers, AMemberThatIsAddedBackJoinsWithANewVolumeWithWhenScaledDelete) {
   const Json more = members({{"persistentVolumeClaimRetentionPolicy", {{"whenScaled", "Delete"}}}});
   put(1, 3, more);
   const std::string before = uidOfClaim("data-db-0-2");

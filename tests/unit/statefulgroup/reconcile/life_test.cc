@@ -1,5 +1,5 @@
-// A group's life under the reconciler, on a simulated cluster that judges every write by the
-// invariants: forming, scaling, healing, stopping. rollout_test.cc has the updates.
+// Tests the lifecycle of a group: creating, scaling, healing and stopping it. Every write is
+// checked against the invariants. Updates are tested in rollout_test.cc.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -46,11 +46,11 @@ TEST_F(GroupLife, WritesNothingWhenNothingHasChanged) {
   EXPECT_EQ(cluster.writes(), writes);
 }
 
-TEST_F(GroupLife, AReconcileWaitsUntilTheCachesShowTheLastOne) {
+TEST_F(GroupLife, AReconcileWaitsUntilTheCachesShowThePreviousWrites) {
   put(1, 3);
   cluster.putGroup("db", groupSpec(1, 5));
   pass();
-  int requests = 0;  // also those that would be refused
+  int requests = 0;  // includes requests that would be refused
   cluster.on_arrival = [&] { ++requests; };
   for (int i = 0; i < 3; ++i) {
     EXPECT_EQ(passOnOldCaches().kind, controlloop::ReconcileResult::Kind::kRequeueAfter);
@@ -58,8 +58,8 @@ TEST_F(GroupLife, AReconcileWaitsUntilTheCachesShowTheLastOne) {
   EXPECT_EQ(requests, 0);
   cluster.on_arrival = nullptr;
   settle();
-  // After a while the operator asks the API server about a pod that the caches never show, because
-  // it was deleted at once.
+  // This pod is deleted at once, so the caches never show it. After a while, the operator reads it
+  // from the API server.
   cluster.putGroup("db", groupSpec(1, 7));
   pass();
   asAnotherClient([&] { cluster.remove({Resource::kPods, "ns", "db-0-6"}, {}); });
@@ -123,7 +123,7 @@ TEST_F(GroupLife, AScaleOutLosesNoQuorum) {
   EXPECT_EQ(condition("Available"), "False/QuorumLost");
 }
 
-TEST_F(GroupLife, ScaleInWaitsForItsFloor) {
+TEST_F(GroupLife, ScaleInWaitsUntilEnoughMembersAreAvailable) {
   put(1, 5);
   unready = {"db-0-0", "db-0-1", "db-0-2"};
   kubelet();
@@ -142,12 +142,12 @@ TEST_F(GroupLife, ScaleInWaitsForItsFloor) {
 TEST_F(GroupLife, OfflineReplicasNameTheMembersThatLeave) {
   put(1, 3, withClaims());
   takeRemovals();
-  // Moved: the next free ordinal takes its place, and before it leaves.
+  // The next free ordinal is added before the offline member leaves.
   put(1, 3, withClaims({{"offlineReplicas", {"0/1"}}}));
   EXPECT_THAT(pods(), ElementsAre("db-0-0", "db-0-2", "db-0-3"));
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1"));
   EXPECT_THAT(claims(), SizeIs(4));  // whenScaled is Retain
-  // With lower replicas the named member is removed.
+  // If replicas is lowered at the same time, the named members are removed without replacement.
   put(1, 5);
   put(1, 3, {{"offlineReplicas", {"*/0", "*/2"}}});
   EXPECT_THAT(pods(), ElementsAre("db-0-1", "db-0-3", "db-0-4"));
@@ -215,7 +215,7 @@ TEST_F(GroupLife, HibernationStopsAllPodsAndKeepsTheClaims) {
   more["runPolicy"] = "Running";
   put(1, 3, more);
   EXPECT_EQ(condition("Ready"), "True/AllReady");
-  // Nothing was lost on the way there or back.
+  // Neither hibernating nor waking is reported as a loss of quorum.
   EXPECT_THAT(events.lines, Not(Contains(HasSubstr("QuorumLost"))));
 }
 
@@ -227,8 +227,8 @@ TEST_F(GroupLife, PortsThatTheSpecDropsLeaveTheHeadlessService) {
   EXPECT_FALSE(spec().contains("ports"));
 }
 
-// kubectl delete --cascade=orphan, and the same group again.
-TEST_F(GroupLife, AdoptsWhatAnEarlierGroupOfTheNameLeft) {
+// The group is deleted with `kubectl delete --cascade=orphan` and then created again.
+TEST_F(GroupLife, AdoptsTheOrphansOfAnEarlierGroupWithTheSameName) {
   const Json more = {
       {"services",
        {{"client", {{"policy", "Create"}}}, {"ports", {{{"name", "sql"}, {"port", 5432}}}}}}};
@@ -274,7 +274,7 @@ TEST_F(GroupLife, AGroupThatIsBeingDeletedAdoptsNothing) {
   cluster.putGroup("db", groupSpec(1, 3));
   pass();
   view.sync(cluster);
-  cluster.deleteGroup("db");  // which the caches do not show
+  cluster.deleteGroup("db");  // the caches do not show this deletion
   restart();
   for (int i = 0; i < 3; ++i) passOnOldCaches();
   for (const auto& [key, object] : cluster.objects())
@@ -294,12 +294,12 @@ TEST_F(GroupLife, ObjectsThatNoGroupCreatedAreNotAdopted) {
       (*cluster.find(Resource::kServices, "db-0-peers"))["metadata"].contains("ownerReferences"));
   EXPECT_THAT(status()["conditions"].dump(),
               HasSubstr("Service db-0-peers already exists and has no owner"));
-  // Members serve, and may not find one another.
+  // The members serve, but without their Service they may not find each other.
   EXPECT_EQ(condition("Degraded"), "True/NameConflict");
   EXPECT_THAT(events.lines, Contains(HasSubstr("NameConflict")));
 }
 
-// The caches show a wish that its user has taken back.
+// The caches still show a hibernation that the user has already reverted.
 TEST_F(GroupLife, OldCachesDoNotStopAGroup) {
   put(1, 3);
   takeRemovals();
@@ -322,7 +322,7 @@ TEST_F(GroupLife, ClaimsOfFormerMembersAreDeletedWithWhenScaledDelete) {
   EXPECT_THAT(claims(), ElementsAre("data-db-0-0", "data-db-0-1", "data-db-0-2"));
 }
 
-// The caches do not show yet that the members are wanted again.
+// The caches do not show yet that the group was scaled out again.
 TEST_F(GroupLife, OldCachesDoNotDeleteClaimsThatAreWantedAgain) {
   Json more = withClaims();
   more["persistentVolumeClaimRetentionPolicy"] = {{"whenScaled", "Delete"}};
@@ -336,13 +336,13 @@ TEST_F(GroupLife, OldCachesDoNotDeleteClaimsThatAreWantedAgain) {
   ASSERT_THAT(claims(), SizeIs(5));
   view.sync(cluster);
   cluster.putGroup("db", groupSpec(1, 5, more));
-  restart();  // another one, which does not know what was written
+  restart();  // the new operator does not know the earlier writes
   passOnOldCaches();
   EXPECT_THAT(claims(), SizeIs(5));
   EXPECT_THAT(checker.violations(), IsEmpty());
 }
 
-TEST_F(GroupLife, ADeletedGroupStopsInOrderAndLeavesNothing) {
+TEST_F(GroupLife, ADeletedGroupStopsItsLeaderLastAndLeavesNoObjects) {
   put(1, 3);
   cluster.setRole("db-0-0", "leader");
   settle();
@@ -379,8 +379,8 @@ TEST_F(GroupLife, ObjectsOfOtherOwnersAreNotChanged) {
   EXPECT_EQ(condition("Available"), "True/QuorumHeld");
 }
 
-// Found on the real server: a pod without our labels is seen by no cache, and kept the members
-// after it from being made.
+// A pod without the group's labels is in no cache. It must not block the creation of the members
+// with higher ordinals.
 TEST_F(GroupLife, APodOfAnotherOwnerDelaysOnlyTheMemberOfItsName) {
   const Json stranger = {{"metadata", Json::object()},
                          {"spec", {{"containers", {{{"name", "c"}, {"image", "i"}}}}}}};
@@ -393,7 +393,8 @@ TEST_F(GroupLife, APodOfAnotherOwnerDelaysOnlyTheMemberOfItsName) {
   EXPECT_THAT(reason(), HasSubstr("has no owner"));
 }
 
-// Otherwise the new pod counts as evicted for two minutes, in which no other pod can be evicted.
+// Otherwise the budget would count the new pod as evicted for two minutes, and no other pod could
+// be evicted during that time.
 TEST_F(GroupLife, AnEvictedPodIsRecreatedAfterItsBudgetHasSeenTheEviction) {
   cluster.remembers_evictions = true;
   put(1, 3);
@@ -423,7 +424,7 @@ TEST_F(GroupLife, AnEvictedPodIsRecreatedAfterAFewSecondsInAnyCase) {
   EXPECT_THAT(pods(), ElementsAre("db-0-0", "db-0-1", "db-0-2"));
 }
 
-// The budget is written by the eviction, and a cache of it may be behind that of the pods.
+// An eviction updates the budget, and the budget cache may lag behind the pod cache.
 TEST_F(GroupLife, AReconcileWaitsForTheBudgetThatAnEvictionChanged) {
   cluster.remembers_evictions = true;
   put(1, 3);
@@ -465,7 +466,7 @@ TEST_F(GroupLife, APodEvictedByAnotherClientIsNotRecreatedBeforeTheBudgetHasSeen
 TEST_F(GroupLife, ADrainedMemberIsRecreatedAndTheBudgetProtectsTheOthers) {
   put(1, 3);
   cluster.drain("db-0-1");
-  cluster.drain("db-0-0");  // refused
+  cluster.drain("db-0-0");  // the budget refuses this eviction
   EXPECT_TRUE(cluster.isTerminating("db-0-1"));
   EXPECT_FALSE(cluster.isTerminating("db-0-0"));
   settle();

@@ -1,6 +1,6 @@
-// Changes between the observation and the write. The operator reads the other members and their
-// nodes again after it has asked agents. A member leaves the consensus before its pod is deleted,
-// whatever the pod's phase.
+// Tests changes that happen between the operator's observation and its write. The operator reads
+// the other members and their nodes again after it has called agents. A member leaves the consensus
+// before its pod is deleted, whatever the pod's phase.
 #include <gmock/gmock.h>
 
 #include <utility>
@@ -19,7 +19,7 @@ using ::testing::IsEmpty;
 
 class LiveChecks : public MemberHooksTest {};
 
-// No budget judges the deletion by which the last but one leaves.
+// No budget protects the shard when it is scaled from two members to one.
 TEST_F(LiveChecks, AMemberThatFailsWhileAnAgentIsAskedStopsTheDeletion) {
   const Json more = hook({{"consensus", {{"memberParity", "Any"}}}}, "membership", "HTTP");
   put(1, 2, more);
@@ -64,7 +64,7 @@ TEST_F(LiveChecks, APodThatChangesWhileItsAgentIsAskedDoesNotUseUpTheBudget) {
   EXPECT_TRUE(cluster.isTerminating("db-0-2"));
 }
 
-// Patroni writes its position in the log on its pod every few seconds.
+// Patroni writes its log position into an annotation of its pod every few seconds.
 TEST_F(LiveChecks, APodThatKeepsAnnotatingItselfIsUpdated) {
   cluster.remembers_evictions = true;
   put(1, 3, hook(Json::object(), "healthGates", "HTTP"));
@@ -90,7 +90,7 @@ TEST_F(LiveChecks, AnUnreadyMemberIsNotReplacedWhileAnotherOneTerminates) {
   unready = {"db-0-0"};
   kubelet();
   cluster.putGroup("db", groupSpec(1, 3, withImage("example.test/db:2")));
-  pass();  // the revision
+  pass();  // creates the revision
   view.sync(cluster);
   cluster.end("db-0-1", "Failed");
   cluster.drain("db-0-1");
@@ -124,7 +124,7 @@ TEST_F(LiveChecks, AnUnreadyMemberIsNotReplacedWhileTheOthersCannotBeRead) {
 TEST_F(LiveChecks, AMemberOnADeletedNodeDoesNotCountAsAvailable) {
   put(1, 3);
   cluster.putGroup("db", groupSpec(1, 3, withImage("example.test/db:2")));
-  pass();  // the revision
+  pass();  // creates the revision
   view.sync(cluster);
   cluster.loseNode("db-0-0");
   takeRemovals();

@@ -44,7 +44,7 @@ class GroupLostVolumes : public GroupVolumes {
     settle();
     takeRemovals();
   }
-  // No pod may be deleted.
+  // Creates a group whose pre-disruption hook always refuses, so that no pod may be deleted.
   Json formWithClosedGate(int replicas) {
     Json more = replacing();
     more["healthGates"] = {{"mode", "HTTP"}, {"http", {{"port", 7000}}}};
@@ -56,7 +56,7 @@ class GroupLostVolumes : public GroupVolumes {
     };
     return more;
   }
-  // The volume is local to the deleted node.
+  // Deletes the pod's node, which holds the pod's local volume.
   void loseNodeOf(const std::string& pod) {
     cluster.setVolume("pv-data-" + pod, volumeOf("n1"));
     unschedulable = {pod};
@@ -87,7 +87,7 @@ TEST_F(GroupLostVolumes, AMemberGetsANewVolumeForALostOne) {
   EXPECT_THAT(events.lines, ::testing::Contains(HasSubstr("ReplacementStarted")));
 }
 
-TEST_F(GroupLostVolumes, WithoutConsentAMemberWaitsForItsVolume) {
+TEST_F(GroupLostVolumes, WithVolumeLossWaitAMemberKeepsItsLostClaim) {
   form(replacing("Retain", "Wait"));
   const std::string before = claimUid("db-0-1");
   lose("db-0-1");
@@ -103,16 +103,16 @@ TEST_F(GroupLostVolumes, AnExistingVolumeIsNotReplacedAlthoughItsPodIsUnavailabl
   cluster.end("db-0-1", "Failed");
   settle();
   EXPECT_EQ(claimUid("db-0-1"), before);
-  // A local volume, first of a node that is there.
+  // The volume is local, and its node still exists.
   cluster.setVolume("pv-data-db-0-1", volumeOf("n1"));
   cluster.setNode("n1", true);
   settle();
   EXPECT_EQ(claimUid("db-0-1"), before);
-  // It may register again, with its disk.
+  // A deleted node may register again with its disk, so the operator waits.
   cluster.setNode("n1", false);
   settle();
   EXPECT_EQ(claimUid("db-0-1"), before);
-  // A node need not be called as its label says.
+  // A node's name may differ from its hostname label.
   view.hosts = {"n1"};
   clock.advance(seconds(601));
   settle();
@@ -153,12 +153,12 @@ TEST_F(GroupLostVolumes, NoVolumeIsReplacedWhileTheOthersHaveNoQuorum) {
               HasSubstr("has lost a volume, and the other members of its shard must be available"));
 }
 
-// The caches may be behind.
+// The caches may be stale.
 TEST_F(GroupLostVolumes, TheOtherMembersAreReadLiveBeforeAVolumeIsReplaced) {
   form(replacing());
   const std::string before = claimUid("db-0-1");
   lose("db-0-1");
-  pass();  // its pod, which has ended, is removed
+  pass();  // deletes the failed pod
   cluster.finish("db-0-1");
   view.sync(cluster);
   cluster.setReady("db-0-0", false);
@@ -169,7 +169,7 @@ TEST_F(GroupLostVolumes, TheOtherMembersAreReadLiveBeforeAVolumeIsReplaced) {
   EXPECT_NE(claimUid("db-0-1"), before);
 }
 
-TEST_F(GroupLostVolumes, OneVolumeAfterAnotherIsReplacedUnlessMoreAreAllowed) {
+TEST_F(GroupLostVolumes, NoVolumeIsReplacedWhileMoreAreLostThanMaxReplacementsPerShard) {
   form(replacing(), 5);
   lose("db-0-0");
   lose("db-0-1");
@@ -213,8 +213,8 @@ TEST_F(GroupLostVolumes, AMemberLeavesBeforeItGetsAnEmptyVolume) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// Its member was down long before its node went.
-TEST_F(GroupLostVolumes, ADeletedNodeHasTimeToRegisterAgainAlsoIfItsMemberWasUnavailableBefore) {
+// The member was unavailable long before its node was deleted.
+TEST_F(GroupLostVolumes, ADeletedNodeHasTimeToRegisterAgainEvenIfItsMemberWasAlreadyUnavailable) {
   form(replacing());
   const std::string before = claimUid("db-0-1");
   cluster.setVolume("pv-data-db-0-1", volumeOf("n1"));
@@ -260,8 +260,8 @@ TEST_F(GroupLostVolumes, TheRemainingClaimsOfAFormerMemberAreQuarantined) {
   EXPECT_THAT(reason(), HasSubstr("claim wal-db-0-1 belongs to a former member"));
 }
 
-// The pod may hang on a silent node for a long time. The operator must not reconcile in a tight
-// loop meanwhile.
+// A pod on an unreachable node may stay terminating for a long time. The operator must not
+// reconcile in a tight loop meanwhile.
 TEST_F(GroupLostVolumes, AReplacementWaitsForATerminatingPod) {
   Json more = replacing();
   more["recovery"]["maxReplacementsPerShard"] = 2;
@@ -292,7 +292,7 @@ TEST_F(GroupLostVolumes, AnUpdateThatWaitsForItsHealthGateDelaysNoReplacement) {
   EXPECT_NE(claimUid("db-0-0"), before) << reason();
 }
 
-// By annotation only the pod itself can answer.
+// With hooks by annotation, only the member's own pod can answer.
 TEST_F(GroupLostVolumes, AMemberAskedByAnnotationIsAskedBeforeItsPodIsDeleted) {
   Json more = replacing();
   more["membership"] = {{"mode", "PodAnnotation"}};
@@ -354,7 +354,7 @@ TEST_F(GroupLostVolumes, AnUpdateFixesAgentsBesideAReplacement) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
-TEST_F(GroupLostVolumes, AnUpdateFixesAgentsBesideAReplacementAfterTheLossOfANode) {
+TEST_F(GroupLostVolumes, AWaitingUpdateDelaysNoReplacementAfterTheLossOfANode) {
   Json more = formWithClosedGate(3);
   more.update(withImage("example.test/db:2"));
   put(1, 3, more);
@@ -373,7 +373,7 @@ TEST_F(GroupLostVolumes, ALeavingMemberIsNotDelayedByAnExistingVolume) {
   settle();
   clock.advance(seconds(601));
   settle();
-  put(1, 3, more);  // comes to an end
+  put(1, 3, more);  // fails the test if the operator never stops writing
 }
 
 TEST_F(GroupLostVolumes, ABriefLossOfQuorumDoesNotCancelAReplacement) {

@@ -1,4 +1,4 @@
-// Conditions and budgets when pods are ready, but members are cut off or cannot serve writes.
+// Tests conditions and budgets when pods are ready, but members are cut off or cannot serve writes.
 #include "unit/statefulgroup/reconcile/elections_fixture.h"
 
 namespace stowage::testing {
@@ -94,7 +94,7 @@ TEST_F(MemberHealth, AnOutageIsShownUntilItEndsEvenIfTheOperatorRestarts) {
   EXPECT_EQ(condition("Degraded"), "False/AsWanted");
 }
 
-TEST_F(MemberHealth, AProblemOfOneCheckIsNotShown) {
+TEST_F(MemberHealth, AProblemThatOnlyOneCheckReportsIsNotShown) {
   answers_["db-0-1"].message = "outage: no replica yet";
   elect("db-0-1", 2);
   answers_.clear();

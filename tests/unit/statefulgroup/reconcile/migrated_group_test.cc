@@ -1,4 +1,4 @@
-// What follows a migration: the group gets hooks, or its StatefulSet comes back.
+// Tests what can follow a migration: the group gets hooks, or its StatefulSet is created again.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/simulated_statefulsets.h"
@@ -15,7 +15,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::SizeIs;
 
-// Each bit of the parameter adds one hook to `role`.
+// Each bit of the parameter enables one more hook in addition to `role`.
 class AddedHooks : public MemberHooksTest, public ::testing::WithParamInterface<int> {};
 
 TEST_P(AddedHooks, PodsWithoutAnAgentAreUpdatedAndNeverAsked) {

@@ -21,8 +21,8 @@ namespace {
 const std::set<std::string> kVolatile = {"resourceVersion", "uid",        "creationTimestamp",
                                          "ownerReferences", "generation", "managedFields"};
 
-// What of an object tells two states from each other. Of annotations and times only that they are
-// there: the clock stands still.
+// Appends the parts of an object that distinguish two states. For annotations and timestamps, only
+// their presence counts, because the clock does not advance.
 void print(const Json& object, const Json& metadata, std::string& text) {
   for (const auto& [key, value] : metadata.items()) {
     if (kVolatile.contains(key)) continue;
@@ -38,7 +38,7 @@ void print(const Json& object, const Json& metadata, std::string& text) {
   }
 }
 
-// The status of the group is what the operator says, and decides about nothing but revisions.
+// Of the group's status, only updateRevision affects what the operator does next.
 void print(const SimulatedCluster::Key& key, const Json& object, std::string& text) {
   print(object, object["metadata"], text);
   if (!object.contains("status")) return;
@@ -46,7 +46,7 @@ void print(const SimulatedCluster::Key& key, const Json& object, std::string& te
   text += key.first == Resource::kGroups ? status.value("updateRevision", "") : status.dump();
 }
 
-// Condition Degraded as the group has it; null before the first status.
+// Returns the group's Degraded condition, or null before the first status is written.
 Json degradation(const SimulatedCluster& cluster) {
   const Json* group = cluster.find(Resource::kGroups, "db");
   if (group == nullptr) return nullptr;
@@ -97,7 +97,7 @@ void Explorer::start(const Json& spec, const Change& change, const Sight& begin)
     ASSERT_LT(i, 40) << "the story does not begin";
     goWell(state);
   }
-  // What comes before anything is done about members is done.
+  // Run one reconcile, which does the preparation that precedes any change to a member.
   if (!begin) passOnRightCaches(state);
   state.seen = sightOf(state.cluster);
   add(std::move(state));
@@ -108,13 +108,13 @@ void Explorer::explore() {
     const State state = std::move(queue_.front());
     queue_.pop_front();
     stepOperator(state);
-    // Of a last step only what an operator does is judged.
+    // Only the operator's actions are checked, so pod events are useless as a last step.
     if (state.depth + 1 == depth_) continue;
     for (const std::string& pod : state.cluster.names(Resource::kPods)) stepPod(state, pod);
   }
 }
 
-// What the last step leads to was judged while it was taken, and leads nowhere.
+// A state at the maximum depth is not queued. The step that led to it has already been checked.
 void Explorer::add(State state) {
   if (state.depth >= depth_) return;
   if (known_.size() >= limit_) {
@@ -134,7 +134,7 @@ void Explorer::next(const State& from, const std::string& what,
   add(std::move(state));
 }
 
-// ---- the operator
+// ---- Steps of the operator
 
 void Explorer::stepOperator(const State& from) {
   next(from, "caches", [](State& state) { state.seen = sightOf(state.cluster); });
@@ -160,7 +160,7 @@ controlloop::ReconcileResult Explorer::passOn(const SimulatedView::Shared& seen,
   view.show(seen);
   InvariantChecker checker(view);
   checker.besideAnotherOperator(beside_another);
-  // Another operator may be at it.
+  // This may run in the middle of another operator's reconcile, so restore its callback afterwards.
   const auto judge_before = std::exchange(
       state.cluster.on_write,
       [&](const std::string& verb, const SimulatedCluster::Key& object, const Json& body,
@@ -172,7 +172,7 @@ controlloop::ReconcileResult Explorer::passOn(const SimulatedView::Shared& seen,
   controlloop::ReconcileResult outcome;
   try {
     outcome = reconciler.reconcile("ns/db", {});
-  } catch (const OperatorCrash&) {  // as it was to
+  } catch (const OperatorCrash&) {  // The step asked for this crash.
   }
   state.cluster.on_write = judge_before;
   for (const std::string& violation : checker.violations()) violated(state, violation);
@@ -202,7 +202,7 @@ void Explorer::passThatDies(State& state, int after) {
 }
 
 void Explorer::passWithAnother(State& state, int at) {
-  int arrived = 0;  // also those of the other
+  int arrived = 0;  // includes the other operator's writes
   state.cluster.on_arrival = [&] {
     if (arrived++ == at) passOn(sightOf(state.cluster), state);
   };
@@ -210,9 +210,9 @@ void Explorer::passWithAnother(State& state, int at) {
   state.cluster.on_arrival = nullptr;
 }
 
-// The clock stands still, so that nobody has been away for long: only a lost node is told at once.
-// That stays told, with another reason once the node's pod is gone, until its member is back. And
-// whoever is away must be looked at again although nothing happens.
+// The clock does not advance, so only a lost node may set Degraded. The condition then stays true
+// until the member is back, with another reason once the node's pod is gone. While a member is
+// within its grace period, the operator must ask for a requeue.
 void Explorer::judgeTelling(const State& state, const controlloop::ReconcileResult& outcome,
                             bool was_degraded) {
   const Json condition = degradation(state.cluster);
@@ -237,7 +237,7 @@ void Explorer::judgeRest(const State& state) {
   }
 }
 
-// ---- what happens to pods
+// ---- Pod events
 
 void Explorer::goWell(State& state) {
   passOnRightCaches(state);

@@ -1,5 +1,5 @@
-// Explorer: looks at every state that a shard can get into within some steps, breadth first. What a
-// step is: model_test.cc. Not thread safe.
+// Explorer visits, breadth first, every state that a shard can reach within a number of steps.
+// model_test.cc lists the possible steps. Not thread safe.
 #pragma once
 
 #include <deque>
@@ -17,18 +17,19 @@ namespace stowage::testing {
 
 class Explorer {
  public:
-  // Steps are taken from more states than `limit` no more: then it is not complete().
+  // At most `limit` states are expanded. If there are more, complete() returns false.
   Explorer(int depth, std::size_t limit) : depth_(depth), limit_(limit) {}
 
   using Change = std::function<void(SimulatedCluster&)>;
   using Sight = std::function<bool(const SimulatedCluster&)>;
 
-  // Forms the group, then lets `change` happen. The story begins when the operator has had a first
-  // look at it, or, with `begin`, when that is true for the first time while all goes well.
+  // Creates the group, then applies `change`. The exploration starts after the operator's first
+  // reconcile. If `begin` is given, the group instead runs without failures until `begin` returns
+  // true.
   void start(const Json& spec, const Change& change, const Sight& begin = {});
   void explore();
 
-  // From how many states steps were taken.
+  // Returns how many states were expanded.
   [[nodiscard]] std::size_t states() const { return known_.size(); }
   [[nodiscard]] const std::vector<std::string>& violations() const { return violations_; }
   [[nodiscard]] bool complete() const { return complete_; }
@@ -36,7 +37,7 @@ class Explorer {
  private:
   struct State {
     SimulatedCluster cluster;
-    SimulatedView::Shared seen;  // by the caches
+    SimulatedView::Shared seen;  // what the caches show
     int depth = 0;
     std::string path;
   };
@@ -51,19 +52,19 @@ class Explorer {
   void stepPod(const State& from, const std::string& pod);
 
   void goWell(State& state);
-  // By an operator without memory, whose caches show that.
+  // Reconciles as a newly started operator whose caches show `seen`.
   controlloop::ReconcileResult passOn(const SimulatedView::Shared& seen, State& state,
                                       bool beside_another = false);
   void pass(State& state);
   void passOnRightCaches(State& state);
   void passThatDies(State& state, int after);
-  // Before write number `at` arrives, another operator has done all that it would.
+  // Reconciles, and lets a second operator run a whole reconcile just before write number `at`.
   void passWithAnother(State& state, int at);
-  // What the status says after a pass on right caches.
+  // Checks the Degraded condition after a reconcile on current caches.
   void judgeTelling(const State& state, const controlloop::ReconcileResult& outcome,
                     bool was_degraded);
-  // The operator sees all, does nothing and waits for nothing: then the group is as wanted, or the
-  // status says why not.
+  // If an operator with current caches neither writes nor waits, the group must be ready, or the
+  // status must say why it is not.
   void judgeRest(const State& state);
   void violated(const State& state, const std::string& what) {
     violations_.push_back(what + "\n  after " + state.path);
@@ -73,8 +74,8 @@ class Explorer {
   const int depth_;
   const std::size_t limit_;
   std::deque<State> queue_;
-  // Hashes of fingerprints, which would take gigabytes. That two of a million states share one, and
-  // the second is left out, happens once in ten million runs.
+  // Only hashes are stored, because the fingerprints would take gigabytes. With a million states, a
+  // collision skips a state about once in ten million runs.
   std::unordered_set<std::size_t> known_;
   std::vector<std::string> violations_;
   bool complete_ = true;

@@ -1,15 +1,14 @@
-// Model checker: every state that a shard can get into within some steps, breadth first. A step is
-// one of
-// - the caches catch up,
-// - a pass of an operator without memory, on caches that may be old: what a successor does, or a
-//   second operator that was paused or lost its lease,
-// - such a pass that ends before one of its writes, since the operator dies there,
-// - such a pass with a whole one of a second operator, whose caches are right, in the moment before
-//   one of its writes: after its last look,
-// - a pod gets a node, becomes ready or unready, is restarted, ends, is drained, is gone, loses its
-//   node, is collected after that.
-// Each story says how many steps are taken from where; STOWAGE_MODEL_DEPTH adds some. The
-// invariants are judged with every write, and what the status tells with every pass on right
+// A model checker that visits, breadth first, every state that a shard can reach within a number of
+// steps. A step is one of these:
+// - The caches catch up.
+// - A newly started operator reconciles on caches that may be stale. This models a successor, or a
+//   second operator that was paused or has lost its lease.
+// - Such a reconcile crashes before one of its writes.
+// - A second operator with current caches runs a whole reconcile just before one of those writes.
+// - A pod is scheduled, becomes ready or unready, restarts, fails, is drained, disappears, loses
+//   its node, or is garbage collected after that.
+// Each test chooses the starting state and the number of steps, and STOWAGE_MODEL_DEPTH adds steps.
+// The invariants are checked at every write, and the status after every reconcile on current
 // caches.
 #include <gmock/gmock.h>
 
@@ -22,8 +21,8 @@ namespace {
 
 using statefulgroup::Resource;
 
-// STOWAGE_MODEL_DEPTH: how many more steps than in everyday tests (`make full`), or fewer (`make
-// asan`).
+// STOWAGE_MODEL_DEPTH is added to each test's number of steps. `make full` raises it, and `make
+// asan` lowers it.
 int deeper() {
   const char* more = std::getenv("STOWAGE_MODEL_DEPTH");
   return more == nullptr ? 0 : std::atoi(more);
@@ -73,8 +72,8 @@ TEST(ReconcilerModel, AnUpdateOfThreeInPlaceKeepsTheInvariantsInEveryInterleavin
   report("inplace3", explorer);
 }
 
-// Five bear the loss of two, and so does their budget: that only one goes at a time is the
-// operator's own doing.
+// A shard of five and its budget tolerate the loss of two members, so only the operator ensures
+// that one member is disrupted at a time.
 TEST(ReconcilerModel, AnUpdateOfFiveKeepsTheInvariantsInEveryInterleaving) {
   Explorer explorer(3 + deeper(), 400'000);
   explorer.start(groupSpec(1, 5),

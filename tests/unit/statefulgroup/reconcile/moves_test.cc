@@ -49,7 +49,7 @@ class MemberMoves : public MemberHooksTest {
     clock.advance(time);
     settle();
   }
-  // The move of the leader, db-0-1, then waits for electAnother().
+  // Starts the move of the leader, db-0-1. The move then waits until the test calls electAnother().
   void beginMoveOfLeader() {
     request("db-0-1");
     settle();
@@ -112,7 +112,7 @@ TEST_F(MemberMoves, OnlyACurrentRequestStartsAMove) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-0"));
 }
 
-// Five members could spare two.
+// The move waits although a shard of five could lose two members.
 TEST_F(MemberMoves, ARequestExpiresWhileAnotherMemberIsUnavailable) {
   put(1, 5);
   unready = {"db-0-4"};
@@ -144,7 +144,7 @@ TEST_F(MemberMoves, AMemberStaysIfItsShardCannotSpareIt) {
   EXPECT_THAT(takeRemovals(), IsEmpty());
 }
 
-TEST_F(MemberMoves, MovesKeepToMaxUnavailableShards) {
+TEST_F(MemberMoves, MovesRespectMaxUnavailableShards) {
   put(2, 3);
   hanging = {"db-0-0"};
   request("db-0-0");
@@ -177,7 +177,7 @@ TEST_F(MemberMoves, AnOutdatedMemberStaysWithOnDelete) {
   EXPECT_THAT(reason(), HasSubstr("another revision"));
 }
 
-TEST_F(MemberMoves, AMoveThatHasBegunOutlastsItsRequest) {
+TEST_F(MemberMoves, AMoveThatHasBegunContinuesAfterItsRequestExpires) {
   form(withHooksOfRestart());
   beginMoveOfLeader();
   after(110s);
@@ -209,7 +209,8 @@ TEST_F(MemberMoves, AWithdrawnMoveLeavesNothingBehind) {
   EXPECT_EQ(annotationsOf("db-0-1"), before);
 }
 
-// The operator plans again after the first change of the pod, whatever that is.
+// Any change of the pod makes the operator plan again, so the first call only refreshes the
+// request.
 TEST_F(MemberMoves, AWithdrawalWhileTheAgentAnswersPreventsTheEviction) {
   form(withHooksOfRestart());
   request("db-0-0");
@@ -258,7 +259,8 @@ TEST_F(MemberMoves, ARoutedPodIsNotOutdatedAndIsUpdatedInPlace) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// Returns whether the operator got as far as that crash.
+// Moves the leader, and crashes the operator after `writes` writes. Returns false if the move
+// needed no more writes than that.
 bool moveLeaderWithCrash(int writes, base::Duration downtime) {
   SCOPED_TRACE(writes);
   GroupHarness h;
@@ -291,11 +293,11 @@ bool moveLeaderWithCrash(int writes, base::Duration downtime) {
   return true;
 }
 
-TEST_F(MemberMoves, AfterACrashBeforeAnyWriteTheNextOperatorGoesOnUnlessItIsLate) {
+TEST_F(MemberMoves, AMoveResumesAfterACrashUnlessTheOperatorWasDownTooLong) {
   for (const base::Duration downtime : {15s, 120s}) {
     int writes = 0;
     while (!HasFailure() && moveLeaderWithCrash(writes, downtime)) ++writes;
-    EXPECT_GT(writes, 4);  // two records, the eviction, the next pod, the status
+    EXPECT_GT(writes, 4);  // two annotations, the eviction, the new pod and the status
   }
 }
 

@@ -1,4 +1,4 @@
-// Members learn which claims of their shard may hold restored data.
+// The operator tells members which claims of their shard may hold restored data.
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"
 
 namespace stowage::testing {
@@ -20,7 +20,7 @@ class OlderClaims : public MemberHooksTest {
   }
 };
 
-TEST_F(OlderClaims, AClaimFromTheSameSecondAsTheGroupIsNamedToItsShardAndPreventsABootstrap) {
+TEST_F(OlderClaims, AClaimAsOldAsTheGroupIsListedForItsShardAndPreventsABootstrap) {
   const Json claim = {{"metadata", {{"name", "data-db-0-1"}, {"namespace", "ns"}}},
                       {"spec", members()["volumeClaimTemplates"][0]["spec"]}};
   asAnotherClient([&] {
@@ -38,7 +38,7 @@ TEST_F(OlderClaims, AClaimFromTheSameSecondAsTheGroupIsNamedToItsShardAndPrevent
   EXPECT_EQ(bootstrapped, std::set<std::string>{"db-1"});
 }
 
-TEST_F(OlderClaims, ADataSourceInTheTemplateCounts) {
+TEST_F(OlderClaims, ClaimsWithADataSourceAreListedAsOlder) {
   Json spec = readsTheAnnotation();
   spec["volumeClaimTemplates"][0]["spec"]["dataSourceRef"] = {{"kind", "PersistentVolumeClaim"},
                                                               {"name", "source"}};

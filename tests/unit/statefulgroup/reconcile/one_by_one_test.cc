@@ -34,7 +34,7 @@ class OneByOne : public InRollouts {
   }
 };
 
-TEST_F(OneByOne, TwoMembersThatFailAtOnceDoNotFollowABadUpdate) {
+TEST_F(OneByOne, TwoMembersThatFailAtOnceAreNotRecreatedAtABadRevision) {
   put(2, 3);
   clock.advance(minutes(5));
   bad_images = {"example.test/db:bad"};
@@ -99,8 +99,8 @@ TEST_F(OneByOne, APartitionedMemberIsRecreatedAtItsCanaryRevisionAfterTheDeadlin
   EXPECT_EQ(revisionOf("db-1-0"), second);
 }
 
-// Its pod went between two looks.
-TEST_F(OneByOne, AMemberDeletedBetweenTwoReconcilesDoesNotFollowABadUpdate) {
+// The pod is deleted between two reconciles, so the operator never sees it terminate.
+TEST_F(OneByOne, AMemberDeletedBetweenTwoReconcilesIsNotRecreatedAtABadRevision) {
   put(1, 3);
   const std::string good = revisionOf("db-0-1");
   clock.advance(minutes(5));
@@ -307,7 +307,7 @@ TEST_F(OneByOne, ALabelThatMayEndAnOutageIsNotRolledBack) {
   clock.advance(minutes(20));
   spec["template"]["metadata"]["labels"]["net"] = "open";
   cluster.putGroup("db", groupSpec(1, 3, spec));
-  for (int i = 0; i < 6; ++i) pass();  // faster than any probe
+  for (int i = 0; i < 6; ++i) pass();  // before any readiness probe can react
   EXPECT_NE(condition("Progressing"), "False/RolledBack");
 }
 
@@ -321,7 +321,7 @@ TEST_F(OneByOne, AMemberThatNeverHadANodeDoesNotRollBackAGoodTemplate) {
   clock.advance(seconds(601));
   settle();
   EXPECT_NE(condition("Progressing"), "False/RolledBack");
-  unready = {"db-0-0"};  // for a moment
+  unready = {"db-0-0"};  // only briefly
   settle();
   EXPECT_NE(condition("Progressing"), "False/RolledBack");
   unready.clear();

@@ -1,7 +1,7 @@
 // StatefulSets and groups with overlapping names are created, scaled, hibernated, deleted and
-// restored at random. No group ever owns, relabels, deletes or mounts a claim without a right to
-// it. The test keeps its own record of the rights: the creator of a claim has it as long as it
-// exists, and then the owner of the pod that uses the claim.
+// restored at random. A group must never own, relabel, delete or mount a claim that belongs to
+// another owner. The test tracks ownership itself: a claim belongs to its creator while the creator
+// exists, and afterwards to the owner of the pod that uses the claim.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -80,7 +80,8 @@ class OverlappingNames : public GroupHarness {
       cluster.remove({Resource::kGroups, "ns", name}, {});
     });
   }
-  // Deleted claims as a backup has them: with labels, without uid and owners.
+  // Recreates deleted claims as a restore from a backup does: with labels, but without uid and
+  // owners.
   void restoreClaims() {
     asAnotherClient([&] {
       for (const auto& [name, claim] : backup_) {
@@ -121,7 +122,7 @@ class OverlappingNames : public GroupHarness {
     }
   }
 
-  // For a new claim. The labels of one from a backup name its owner.
+  // Returns the uid of a new claim's creator. For a restored claim, that is the uid in its labels.
   std::string makerOf(const std::string& claim) {
     const auto made = made_.find(claim);
     if (made == made_.end())
@@ -139,7 +140,8 @@ class OverlappingNames : public GroupHarness {
     }
     return false;
   }
-  // Controllers of pods that mount the claim and have not ended; "" for one without.
+  // Returns the controller uids of the pods that mount the claim and have not failed. A pod without
+  // a controller contributes "".
   std::set<std::string> usersOf(const std::string& claim) {
     std::set<std::string> users;
     for (const auto& [key, pod] : cluster.objects()) {
@@ -152,7 +154,7 @@ class OverlappingNames : public GroupHarness {
     return users;
   }
 
-  // Updates the record of rights, and checks what the garbage collector deleted.
+  // Updates the record of ownership, and checks what the garbage collector deleted.
   void look() {
     std::set<std::string> there;
     for (const std::string& name : claims()) {
@@ -217,7 +219,7 @@ class OverlappingNames : public GroupHarness {
     const Json labels = body["metadata"].value("labels", Json::object());
     const bool labelled = labels.contains("stowage.dev/group-uid");
     const bool adopts = labelled && labels["stowage.dev/group-uid"] == group_uid_;
-    if (labelled && !adopts) holders_[uid] = "";  // released
+    if (labelled && !adopts) holders_[uid] = "";  // the group released the claim
     const std::string owners = body["metadata"].value("ownerReferences", Json::array()).dump();
     if (!adopts && owners.find('"' + group_uid_ + '"') == std::string::npos) return;
     if (!mayHave(key.second)) fail(key.second);
@@ -227,13 +229,14 @@ class OverlappingNames : public GroupHarness {
   base::Rng rng_;
   SimulatedStatefulSets sets_{cluster};
   std::unique_ptr<statefulgroup::Reconciler> reconciler_;
-  std::string group_;  // that is worked on
+  std::string group_;  // the group that is being reconciled
   std::string group_uid_;
   std::map<std::string, Json> backup_;
-  std::map<std::string, std::string> holders_;  // by uid of the claim
+  std::map<std::string, std::string> holders_;  // the rightful owner, by uid of the claim
   std::map<std::string, std::string> names_;
   std::map<std::string, std::string> made_;  // names of claims that a group has just created
-  std::set<std::string> dropped_;            // by an operator, which was judged
+  // Claims that the operator deleted; judge() checked those.
+  std::set<std::string> dropped_;
 };
 
 TEST(OverlappingNames, NoGroupTakesAClaimThatBelongsToAnotherOwner) {

@@ -13,7 +13,7 @@ namespace {
 
 bool oneIn(int count) { return *rc::gen::inRange(0, count) == 0; }
 
-// In the end one voter may always be missing.
+// Adds consensus and disruption settings that always allow at least one voter to be missing.
 void addNumbers(Json& more, int shards, int replicas) {
   const std::string type =
       *rc::gen::element<std::string>("Quorum", "Quorum", "PrimaryReplica", "None");

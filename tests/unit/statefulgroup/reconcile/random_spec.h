@@ -1,12 +1,13 @@
-// Random specs that the API server would take, and with which every change can come to its end.
+// Generates random specs that the API server would accept, and with which every change can
+// complete.
 #pragma once
 
 #include <nlohmann/json.hpp>
 
 namespace stowage::testing {
 
-// Called within a property. Claim templates cannot be taken away from a group: a life has them or
-// not.
+// Call this inside a RapidCheck property. Claim templates cannot be removed from a group, so
+// `with_claims` must stay the same throughout a test case.
 nlohmann::json randomSpec(bool with_claims);
 
 }  // namespace stowage::testing

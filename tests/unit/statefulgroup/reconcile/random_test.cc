@@ -117,7 +117,7 @@ class Life : public GroupHarness {
         break;
       case 18:
         cluster.mark(pod, kOutOfSync, *rc::gen::arbitrary<bool>());
-        // An agent that was slow to confirm is believed for ten seconds.
+        // The operator trusts a slow agent's confirmation for ten seconds, so let that time pass.
         clock.advance(std::chrono::seconds(10));
         break;
       case 19:
@@ -128,7 +128,7 @@ class Life : public GroupHarness {
     }
   }
 
-  // From now on nothing fails, and every agent agrees.
+  // Ends all failures and makes every agent agree, then lets the group reach its spec.
   void calmDown() {
     unready.clear();
     deferred.clear();
@@ -147,21 +147,21 @@ class Life : public GroupHarness {
     spec["managementPolicy"] = "Managed";
     spec["runPolicy"] = "Running";
     spec["retainedClaimPolicy"] = "Reuse";
-    // Updates that InPlaceOnly forbids and partitions stay as they are.
+    // InPlaceOnly and partitions would keep some members from being updated, so lift them.
     Json& rules = spec["updateStrategy"]["rollingUpdate"];
     if (rules["podUpdatePolicy"] == "InPlaceOnly") rules["podUpdatePolicy"] = "InPlaceIfPossible";
     rules["partition"] = rules["shardPartition"] = 0;
     cluster.putGroup("db", spec);
-    settle();  // what the status says is of the spec before
+    settle();  // the status still describes the previous spec
     for (int i = 0; i < 40 && condition("Ready") != "True/AllReady"; ++i) {
       std::set<std::string> shards;
       for (const std::string& pod : pods()) {
         if (cluster.serves(pod) && shards.insert(shardOf(pod)).second) elect(pod, true);
       }
-      clock.advance(std::chrono::seconds(6));  // longer than what was refused is left alone
+      clock.advance(std::chrono::seconds(6));  // longer than the backoff after a refusal
       settle();
     }
-    clock.advance(std::chrono::seconds(61));  // switchovers that came to nothing are forgotten
+    clock.advance(std::chrono::seconds(61));  // lets failed switchovers expire
     settle();
   }
 
@@ -193,7 +193,7 @@ class Life : public GroupHarness {
     return others;
   }
 
-  // It leads from now on; the others have heard of it, or not yet.
+  // Makes `pod` the leader. If `heard` is false, the other members do not know it yet.
   void elect(const std::string& pod, bool heard) {
     if (!cluster.isReady(pod)) return;
     setRole(pod, "leader", ++term_);
@@ -221,10 +221,10 @@ class Life : public GroupHarness {
 
   const bool with_claims_ = *rc::gen::arbitrary<bool>();
   const bool probes_roles_ = *rc::gen::arbitrary<bool>();
-  bool steps_down_ = false;  // asked to switch over, a leader leaves its shard without one
+  bool steps_down_ = false;  // on a switchover, the leader steps down without a successor
   std::string lagging_;      // the pod that neither joins nor catches up
   HookAnswer::Kind mood_ = HookAnswer::Kind::kDone;
-  std::function<void()> meanwhile_;  // while an agent thinks
+  std::function<void()> meanwhile_;  // runs during the next hook call
   int term_ = 0;
 };
 

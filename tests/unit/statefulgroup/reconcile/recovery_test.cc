@@ -1,4 +1,4 @@
-// Nothing that has failed blocks the change by which a user fixes it.
+// A failure must never block the change with which a user fixes it.
 #include <gmock/gmock.h>
 
 #include <utility>
@@ -30,14 +30,14 @@ class GroupRecovery : public MemberHooksTest {
     const Json* found = cluster.find(Resource::kPods, pod);
     return found == nullptr ? "" : (*found)["spec"]["containers"][0]["image"].get<std::string>();
   }
-  // The agents in pods of that image fail to do it.
+  // Makes the agents in pods with `image` answer `verb` with `how`.
   void breakAgents(const std::string& image, HookVerb verb, HookAnswer::Kind how) {
     hooks.answer = [=, this](const HookRequest& request) -> HookAnswer {
       const bool broken = request.verb == verb && imageOf(request.agent.meta.name.str()) == image;
       return broken ? HookAnswer{how, "it does not work"} : HookAnswer{};
     };
   }
-  // For so long that others may leave to make room for it.
+  // Fails db-0-0 and rejects its new pod for so long that other members may leave to free quota.
   void loseOneThatCannotBeMade(int replicas, const Json& more) {
     put(1, replicas, more);
     cluster.admission = [](const Json& pod) {
@@ -146,7 +146,7 @@ TEST_F(GroupRecovery, PeersAnswerForAgentsThatHangInTwoShards) {
   EXPECT_THAT(pods(), SizeIs(6)) << reason();
 }
 
-// The trial asks for one pod more than there will be.
+// The dry run counts the new pod in addition to the old one.
 TEST_F(GroupRecovery, AFullQuotaDoesNotRejectTheTemplate) {
   put(1, 3);
   cluster.trial = answers(base::Code::kForbidden,
@@ -186,7 +186,7 @@ TEST_F(GroupRecovery, MembersRemovedBeforeMembershipWasConfiguredDelayNothing) {
   breakAgents("example.test/db:1", HookVerb::kLeave, HookAnswer::Kind::kFailed);
   put(1, 3, members(withImage("example.test/db:2")));
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
-  // A new replica gets its claim, since no member had to leave.
+  // No member had to leave the consensus, so new replicas may reuse the retained claims.
   put(1, 3, withClaims(withImage("example.test/db:2")));
   put(1, 5, withClaims(withImage("example.test/db:2")));
   EXPECT_THAT(pods(), SizeIs(5));
@@ -201,7 +201,7 @@ TEST_F(GroupRecovery, AnUpdateFixesAgentsThatDoNotLetMembersLeave) {
   clock.advance(seconds(301));
   put(1, 3, members(withImage("example.test/db:2")));
   EXPECT_THAT(pods(), SizeIs(4));
-  // The other one is asked itself first, too.
+  // The second leaving member's own agent is also asked first, until its timeout.
   clock.advance(seconds(301));
   settle();
   EXPECT_THAT(pods(), SizeIs(3));
@@ -247,7 +247,7 @@ TEST_F(GroupRecovery, NoMemberLeavesToFreeQuotaOnceTheWantedOneIsCreated) {
   EXPECT_THAT(pods(), ElementsAre("db-0-0")) << reason();
 }
 
-// Also where a quorum would be left: it would be down by two for nothing.
+// Even if a quorum would remain, the shard would needlessly be missing two members.
 TEST_F(GroupRecovery, NoMemberLeavesWhileARecreatedOneStarts) {
   const Json no_budget = {{"disruption", {{"budget", "None"}}}};
   loseOneThatCannotBeMade(5, no_budget);
@@ -273,8 +273,8 @@ TEST_F(GroupRecovery, EndedMembersAreRecreatedToLeaveIfTheOthersHaveNoQuorum) {
   }
 }
 
-// The operator died between marking two claims of one member.
-TEST_F(GroupRecovery, AMemberWithHalfOfItsClaimsMarkedIsRecreated) {
+// The operator crashed after it had annotated only one of the member's two claims.
+TEST_F(GroupRecovery, AMemberWithOnlyOneOfItsClaimsQuarantinedIsRecreated) {
   Json more = members({{"persistentVolumeClaimRetentionPolicy", {{"whenScaled", "Delete"}}}});
   Json wal = more["volumeClaimTemplates"][0];
   wal["metadata"]["name"] = "wal";
@@ -305,7 +305,7 @@ TEST_F(GroupRecovery, AMemberThatCannotBeCreatedDelaysNoOther) {
   EXPECT_TRUE(cluster.isReady("db-0-1"));
 }
 
-// One of three moves elsewhere; its agent does not let it go.
+// One of three members is taken offline, and its agent fails the leave hook.
 TEST_F(GroupRecovery, AnUpdateFixesAgentsThatDoNotLetAnOfflineReplicaLeave) {
   const Json move = {{"offlineReplicas", {"0/1"}}};
   put(1, 3, members());
@@ -320,7 +320,7 @@ TEST_F(GroupRecovery, AnUpdateFixesAgentsThatDoNotLetAnOfflineReplicaLeave) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
-// One of three is no quorum, though it is ready.
+// One ready member of three is not a quorum.
 TEST_F(GroupRecovery, AMemberNeededForTheQuorumIsRecreatedAlthoughOneIsReady) {
   const Json one = members(
       {{"disruption", {{"singleReplica", "Allow"}}}, {"startup", {{"policy", "OrderedReady"}}}});
@@ -337,7 +337,7 @@ TEST_F(GroupRecovery, AMemberNeededForTheQuorumIsRecreatedAlthoughOneIsReady) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// A webhook may say no in any words.
+// An admission webhook may reject a request with any status code.
 TEST_F(GroupRecovery, ACreationRefusedAsNotFoundIsRetriedWithBackoff) {
   put(1, 3);
   cluster.no_pods = answers(base::Code::kNotFound, "no such registry");
@@ -362,7 +362,7 @@ TEST_F(GroupRecovery, AnUnschedulableMemberDoesNotKeepOtherShardsFromRollingBack
   for (const char* pod : {"db-1-0", "db-2-2"}) EXPECT_EQ(revisionOf(pod), old) << pod;
 }
 
-// It never had a node, and there has never been a moment at which all were there.
+// One member was never scheduled, so the group has never had all its members available.
 TEST_F(GroupRecovery, AnIncompleteGroupCanBeUpdated) {
   unschedulable = {"db-0-1"};
   put(2, 3);

@@ -1,4 +1,4 @@
-// At which revision a member is recreated that fails during a rollout (plan/recreate_revision.h).
+// Tests which revision a member gets when it fails during a rollout (plan/recreate_revision.h).
 #include <gmock/gmock.h>
 
 #include <string>
@@ -50,7 +50,7 @@ TEST_F(RecreateRevision, AFailedMemberOfAnotherShardKeepsItsRevisionDuringAStuck
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// All are away meanwhile, and none has failed.
+// All members are unavailable during the hibernation, but none has failed.
 TEST_F(RecreateRevision, HibernationDoesNotFailARollout) {
   put(1, 3);
   clock.advance(minutes(5));
@@ -69,10 +69,10 @@ TEST_F(RecreateRevision, HibernationDoesNotFailARollout) {
 TEST_F(RecreateRevision, APendingMemberAtItsOldRevisionReportsHowToUpdateIt) {
   put(1, 3);
   clock.advance(minutes(5));
-  bad_images = {"example.test/db:2"};  // not ready without a quorum
+  bad_images = {"example.test/db:2"};  // this image is not ready without a quorum
   put(1, 3, withImage("example.test/db:2"));
   clock.advance(minutes(1));
-  unschedulable_images = {"example.test/db:1"};  // its nodes are gone
+  unschedulable_images = {"example.test/db:1"};  // the old image's nodes are gone
   cluster.end("db-0-0", "Failed");
   cluster.end("db-0-1", "Failed");
   settle();
@@ -197,7 +197,7 @@ TEST_F(RecreateRevision, AWithdrawnCanaryReturnsToItsServedRevisionDespiteTheHis
   EXPECT_EQ(revisionOf("db-0-2"), good);
 }
 
-// One dead member keeps its shard from being updated, and others have moved on.
+// One failed member blocks the update of its shard, while the other shards have been updated.
 TEST_F(RecreateRevision, ACanaryDoesNotChangeTheRevisionsOfOtherShards) {
   put(3, 3);
   loseForGood("db-0-1");
@@ -209,7 +209,7 @@ TEST_F(RecreateRevision, ACanaryDoesNotChangeTheRevisionsOfOtherShards) {
   EXPECT_EQ(status()["updateRevision"], revisionOf("db-2-0"));
 }
 
-// New members wait for the member that is being updated, and do not follow a bad update.
+// New members wait for the member that is being updated, and do not get the bad revision.
 TEST_F(RecreateRevision, NewMembersGetTheLastGoodRevisionDuringAStuckUpdate) {
   put(1, 3);
   const std::string good = revisionOf("db-0-0");
@@ -264,7 +264,7 @@ TEST_F(RecreateRevision, APartitionedMemberIsRecreatedAtItsCanaryRevision) {
   EXPECT_EQ(revisionOf("db-1-0"), second);
 }
 
-// The status lists 64 of those that are away.
+// The status lists at most 64 unavailable members.
 TEST_F(RecreateRevision, MembersThatTheStatusDoesNotListKeepTheLastGoodRevisionAcrossAHibernation) {
   put(25, 3);
   const std::string good = revisionOf("db-24-0");
@@ -370,7 +370,7 @@ TEST_F(InManyShards, NoMemberIsRecreatedAtARevisionThatHasStoppedServing) {
   expectQuickFix();
 }
 
-// An earlier operator wrote no servedRevisions, and an older definition drops them.
+// An older operator wrote no servedRevisions, and an older CustomResourceDefinition drops them.
 TEST_F(RecreateRevision, TakesOverGroupsOfAnEarlierOperatorWithoutARestart) {
   put(3, 3);
   clock.advance(minutes(5));
@@ -401,7 +401,7 @@ TEST_F(RecreateRevision, TakesOverGroupsOfAnEarlierOperatorWithoutARestart) {
 TEST_F(RecreateRevision, NewMembersWaitForTheMemberThatIsBeingUpdated) {
   put(1, 3, hook({}, "membership", "HTTP"));
   clock.advance(minutes(5));
-  bad_images = {"example.test/db:2"};  // only slow
+  bad_images = {"example.test/db:2"};  // the image is only slow to become ready
   const Json next = hook(withImage("example.test/db:2"), "membership", "HTTP");
   put(1, 3, next);
   put(1, 5, next);

@@ -1,5 +1,5 @@
-// Available members that could not be recreated with their data keep their pods, on a simulated
-// cluster that checks the invariants at every write.
+// A member keeps its pod if it could not be recreated with its data. Every write is checked against
+// the invariants.
 #include <gmock/gmock.h>
 
 #include "unit/statefulgroup/reconcile/volumes_fixture.h"
@@ -23,7 +23,7 @@ Answer refusedWith(const std::string& message) {
 
 class GroupRecreation : public GroupVolumes {
  protected:
-  // kubectl delete pvc: the claim stays as long as a pod uses it.
+  // Acts like `kubectl delete pvc`. The claim stays terminating as long as a pod uses it.
   void deleteClaim(const std::string& name) {
     asAnotherClient([&] {
       cluster.patch({Resource::kClaims, "ns", name}, "",
@@ -31,7 +31,7 @@ class GroupRecreation : public GroupVolumes {
       cluster.remove({Resource::kClaims, "ns", name}, {});
     });
   }
-  // What Kubernetes does once no pod uses it.
+  // Removes a terminating claim, as Kubernetes does once no pod uses it.
   void finishDeletion(const std::string& name) {
     SimulatedCluster::Objects objects = cluster.objects();
     objects.erase({Resource::kClaims, name});
@@ -59,7 +59,7 @@ class GroupRecreation : public GroupVolumes {
   }
 };
 
-// kubernetes#89910: with a StatefulSet each restart empties a volume.
+// In kubernetes#89910, each pod restart of a StatefulSet loses the data of such a claim.
 TEST_F(GroupRecreation, AnUpdateKeepsThePodsOfDeletedClaims) {
   put(1, 3, withClaims());
   for (const std::string& claim : claims()) deleteClaim(claim);
@@ -84,7 +84,8 @@ TEST_F(GroupRecreation, AnUpdateKeepsThePodsOfDeletedClaims) {
   EXPECT_THAT(takeRemovals(), IsEmpty());
 }
 
-// A user may take days to decide. The planner waits, and plans no removal that is then refused.
+// A user may take days to decide. Meanwhile the planner must not keep planning a removal that the
+// live checks then refuse.
 TEST_F(GroupRecreation, AnUpdateThatADeletedClaimBlocksReadsNoPods) {
   put(1, 3, withClaims());
   deleteClaim("data-db-0-2");
@@ -94,7 +95,7 @@ TEST_F(GroupRecreation, AnUpdateThatADeletedClaimBlocksReadsNoPods) {
   EXPECT_EQ(condition("Progressing"), "False/RecreationBlocked");
 }
 
-TEST_F(GroupRecreation, AClaimDeletedBehindTheCachesKeepsItsPod) {
+TEST_F(GroupRecreation, AClaimWhoseDeletionTheCachesDoNotShowKeepsItsPod) {
   put(1, 3, withClaims());
   takeRemovals();
   cluster.putGroup("db", groupSpec(1, 3, withClaims(withImage("example.test/db:2"))));
@@ -188,7 +189,7 @@ TEST_F(GroupRecreation, AMemberThatServesWithALostVolumeIsReportedAndKeepsItsPod
   settle();
   EXPECT_THAT(takeRemovals(), IsEmpty());
   EXPECT_THAT(message("Progressing"), HasSubstr("claim data-db-0-2 has lost its volume"));
-  // Its claim is deleted first: then it gets another one.
+  // Once the user has deleted the claim, the pod is replaced and can get a new one.
   deleteClaim("data-db-0-2");
   settle();
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2"));
@@ -270,7 +271,7 @@ TEST_F(GroupRecreation, NoPodIsDeletedWhileAdmissionRefusesTheNextOne) {
   clock.advance(seconds(31));
   settle();
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1"));
-  // Members that leave need no next pod.
+  // Scaling in still works, because leaving members need no new pod.
   cluster.admission = [](const Json&) { return "failed calling webhook"; };
   put(1, 1);
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1"));
@@ -291,7 +292,7 @@ TEST_F(GroupRecreation, TheOldPodDoesNotCountAgainstTheQuota) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
 }
 
-TEST_F(GroupRecreation, ADryRunWithoutAnAnswerIsNotCalledARefusal) {
+TEST_F(GroupRecreation, ADryRunThatTimesOutIsNotReportedAsARefusal) {
   put(1, 3);
   takeRemovals();
   cluster.trial = failedWith(base::Code::kTimeout, "no answer in time");
@@ -320,7 +321,7 @@ TEST_F(GroupRecreation, AMemberKeepsItsPodWhileQuotasCannotBeReadUnlessThatIsFor
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
 }
 
-TEST_F(GroupRecreation, AQuotaBehindTheOneThatTheApiServerNamesCounts) {
+TEST_F(GroupRecreation, AnExceededQuotaCountsEvenIfTheApiServerNamesAnother) {
   const auto withLimit = [](const char* cpu) {
     Json spec = withImage("example.test/db:1");
     spec["template"]["spec"]["containers"][0]["resources"] = {{"limits", {{"cpu", cpu}}}};

@@ -1,5 +1,5 @@
-// The API server refuses changes of running pods. If a policy is newer than the pod, the member is
-// updated all the same. If a quota is used up, the member keeps its pod.
+// Tests an API server that refuses changes to running pods. If a policy is newer than the pod, the
+// member is still updated. If a quota is used up, the member keeps its pod.
 #include <gmock/gmock.h>
 
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"
@@ -28,7 +28,7 @@ class RefusedWrites : public MemberHooksTest {
                                                           : std::string();
     };
   }
-  // As where a webhook adds a variable to whatever is written.
+  // This happens when a webhook adds an environment variable on every write of a pod.
   void refuseEveryChange() {
     cluster.policy = [](const Json& pod) {
       return pod["metadata"].contains("uid")
@@ -66,7 +66,7 @@ TEST_F(RefusedWrites, ImmutablePodsAreRecreated) {
   }
 }
 
-TEST_F(RefusedWrites, TheRecordIsWrittenTogetherWithTheRequiredLabel) {
+TEST_F(RefusedWrites, TheOperationAnnotationIsWrittenTogetherWithTheRequiredLabel) {
   put(1, 3, hook(withImage("example.test/db:1"), "healthGates", "HTTP"));
   hooks.asked.clear();
   demandTheLabel();
@@ -75,7 +75,7 @@ TEST_F(RefusedWrites, TheRecordIsWrittenTogetherWithTheRequiredLabel) {
   EXPECT_THAT(hooks.asked, Contains("pre-disruption db-0-2"));
 }
 
-TEST_F(RefusedWrites, WithoutARecordNoAgentIsAskedAndNoPodIsDeleted) {
+TEST_F(RefusedWrites, WithoutTheOperationAnnotationNoAgentIsAskedAndNoPodIsDeleted) {
   put(1, 3, hook(withImage("example.test/db:1"), "healthGates", "HTTP"));
   hooks.asked.clear();
   takeRemovals();
@@ -87,7 +87,7 @@ TEST_F(RefusedWrites, WithoutARecordNoAgentIsAskedAndNoPodIsDeleted) {
   EXPECT_THAT(reason(), HasSubstr("may not change other fields"));
 }
 
-// The successor would be refused as well.
+// The quota would also reject a new pod.
 TEST_F(RefusedWrites, AMemberWhoseResizeExceedsTheQuotaKeepsItsPod) {
   const auto withCpu = [](const char* cpu) {
     Json more = withImage("example.test/db:1", "InPlaceIfPossible");

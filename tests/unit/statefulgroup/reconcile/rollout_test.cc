@@ -1,5 +1,5 @@
-// Updates of a group under the reconciler, on a simulated cluster that judges every write by the
-// invariants: order, partitions, in place, stuck rollouts and the way back.
+// Tests updates of a group: their order, partitions, in-place updates, stuck rollouts and
+// rollbacks. Every write is checked against the invariants.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/group_harness.h"
@@ -47,7 +47,7 @@ TEST_F(GroupRollout, MetadataIsUpdatedInPlace) {
   EXPECT_EQ((*cluster.find(Resource::kPods, "db-1-2"))["metadata"]["labels"]["tier"], "gold");
   EXPECT_EQ(condition("Ready"), "True/AllReady");
   EXPECT_THAT(cluster.names(Resource::kRevisions), SizeIs(2));
-  // Unless the user wants it otherwise.
+  // With podUpdatePolicy Recreate, a metadata change recreates the pods.
   Json anew = {{"template", {{"metadata", {{"labels", {{"tier", "tin"}}}}}}}};
   anew["updateStrategy"] = {{"rollingUpdate", {{"podUpdatePolicy", "Recreate"}}}};
   put(2, 3, anew);
@@ -64,12 +64,12 @@ TEST_F(GroupRollout, WithInPlaceOnlyAnUpdateThatNeedsANewPodWaits) {
   EXPECT_THAT(reason(), HasSubstr("InPlaceOnly"));
 }
 
-// The patch names the uid of the planned pod.
+// The patch has the uid of the observed pod as a precondition.
 TEST_F(GroupRollout, APodThatWasRecreatedMeanwhileIsNotPatched) {
   put(1, 3);
   cluster.putGroup("db",
                    groupSpec(1, 3, {{"template", {{"metadata", {{"labels", {{"a", "b"}}}}}}}}));
-  pass();  // makes the revision
+  pass();  // creates the revision
   view.sync(cluster);
   asAnotherClient([&] {
     const Json stranger = {{"metadata", Json::object()},
@@ -97,7 +97,7 @@ TEST_F(GroupRollout, AFixedTemplateEndsAStuckRollout) {
   EXPECT_EQ(revisionOf("db-0-0"), good);
   EXPECT_EQ(condition("Ready"), "False/Progressing");
   EXPECT_EQ(condition("Available"), "True/QuorumHeld");
-  // The template as it was: the old revision gets a new number, and no new one is made.
+  // Reverting the template renumbers the old revision instead of creating a new one.
   put(1, 3);
   EXPECT_EQ(revisionOf("db-0-2"), good);
   EXPECT_EQ(condition("Ready"), "True/AllReady");
@@ -110,7 +110,7 @@ TEST_F(GroupRollout, AFixedTemplateStartsAShardThatNeverStarted) {
   EXPECT_EQ(condition("Ready"), "False/Progressing");
   put(1, 3, withImage("example.test/db:2"));
   EXPECT_EQ(condition("Ready"), "True/AllReady");
-  // All of them run and none gets ready: they have to be replaced one by one.
+  // All pods run but none becomes ready, so they must be replaced one at a time.
   bad_images.insert("example.test/db:3");
   cluster.end("db-0-0", "Failed");
   cluster.end("db-0-1", "Failed");
@@ -138,7 +138,7 @@ TEST_F(GroupRollout, PartitionsHoldMembersAtTheirRevision) {
   EXPECT_EQ(revisionOf("db-0-0"), old);
 }
 
-TEST_F(GroupRollout, AShardPartitionIsACanaryByShard) {
+TEST_F(GroupRollout, AShardPartitionUpdatesOnlyTheShardsAtOrAboveIt) {
   put(3, 3);
   const std::string old = revisionOf("db-0-0");
   Json more = withImage("example.test/db:2");
@@ -198,7 +198,7 @@ TEST_F(GroupRollout, AFailedRolloutIsRolledBackWithOnFailureRollback) {
   restart();
   settle();
   EXPECT_EQ(cluster.writes(), writes);
-  // Other numbers are not another template, nor is a rest.
+  // Scaling, pausing and hibernating do not change the template, so they do not end the rollback.
   more["replicas"] = 5;
   put(2, 5, more);
   for (const char* field : {"managementPolicy", "runPolicy"}) {
@@ -215,7 +215,7 @@ TEST_F(GroupRollout, AFailedRolloutIsRolledBackWithOnFailureRollback) {
   EXPECT_EQ(status()["updateRevision"], revisionOf("db-1-0"));
 }
 
-// A disk that went before the rollout says nothing of it.
+// A failure from before the rollout is no evidence that the new revision is bad.
 TEST_F(GroupRollout, AMemberUnavailableBeforeTheRolloutDelaysItsOwnShardOnly) {
   Json more = {{"updateStrategy", {{"rollingUpdate", {{"onFailure", "Rollback"}}}}}};
   put(3, 3, more);
@@ -259,8 +259,8 @@ TEST_F(GroupRollout, AMemberUnavailableBeforeTheRolloutDoesNotKeepItFromCompleti
   EXPECT_EQ(status()["currentRevision"], next);
 }
 
-// kubernetes#67250: the agent of the only member answers, and no other member could take over with
-// less.
+// As in kubernetes#67250, the fix must reach the unready pod. It alone knows the newest term, but
+// there is no other member that could take over with older data.
 TEST_F(GroupRollout, AnOnlyUnreadyMemberIsUpdatedAlthoughItReportsATerm) {
   Json more = {{"disruption", {{"singleReplica", "Allow"}}}};
   put(1, 1, more);
@@ -275,7 +275,7 @@ TEST_F(GroupRollout, AnOnlyUnreadyMemberIsUpdatedAlthoughItReportsATerm) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// No other member may have the data of that term.
+// The other members may lack the data of that term.
 TEST_F(GroupRollout, TheOnlyMemberThatKnowsTheNewestTermIsNotReplaced) {
   put(1, 3, {{"recovery", {{"memberReadyTimeoutSeconds", 300}}}});
   for (const char* pod : {"db-0-1", "db-0-2"}) cluster.setRole(pod, "follower", 7);
@@ -294,7 +294,7 @@ TEST_F(GroupRollout, TheOnlyMemberThatKnowsTheNewestTermIsNotReplaced) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-0"));
 }
 
-// kubectl stowage replace.
+// `kubectl stowage replace` sets this annotation.
 TEST_F(GroupRollout, ARequestedReplacementWaitsUntilTheShardCanSpareTheMember) {
   Json more = {{"updateStrategy", {{"type", "OnDelete"}}}};
   put(1, 3, more);
@@ -310,7 +310,7 @@ TEST_F(GroupRollout, ARequestedReplacementWaitsUntilTheShardCanSpareTheMember) {
   ask("db-0-1");
   settle();
   EXPECT_THAT(takeRemovals(), IsEmpty());
-  // The one that does not serve may go at once, and makes room.
+  // The unready member may be replaced at once. When it is ready, the other replacement can follow.
   ask("db-0-0");
   unready.clear();
   pass();
@@ -322,7 +322,7 @@ TEST_F(GroupRollout, ARequestedReplacementWaitsUntilTheShardCanSpareTheMember) {
   EXPECT_EQ(cluster.writes(), writes);
 }
 
-TEST_F(GroupRollout, TheOnlyReplicaIsUpdatedOnlyWithConsent) {
+TEST_F(GroupRollout, TheOnlyReplicaIsUpdatedOnlyWithSingleReplicaAllow) {
   put(1, 1);
   const std::string old = revisionOf("db-0-0");
   put(1, 1, withImage("example.test/db:2"));

@@ -1,4 +1,4 @@
-// InRollouts: a group in the middle of an update, to which something else happens.
+// InRollouts is the fixture for tests in which something else happens during an update.
 #pragma once
 
 #include <functional>
@@ -15,7 +15,7 @@ class InRollouts : public MemberHooksTest {
     spec["updateStrategy"]["rollingUpdate"].update(more);
     return spec;
   }
-  // Pods are seen while they go.
+  // Hibernates the group, and lets the operator see the pods while they terminate.
   void rest(int shards, Json spec) {
     spec["runPolicy"] = "Hibernated";
     cluster.putGroup("db", groupSpec(shards, 3, spec));
@@ -24,7 +24,8 @@ class InRollouts : public MemberHooksTest {
     pass();
     settle();
   }
-  // The operator sees pods while they terminate, and every step takes at least a second.
+  // Runs the cluster slowly: the operator sees pods while they terminate, and every step takes a
+  // second.
   void goOnSlowly(const std::function<void()>& before_kubelet = [] {}) {
     for (int i = 0; i < 40; ++i) {
       pass();

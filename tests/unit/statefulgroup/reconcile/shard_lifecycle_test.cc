@@ -160,7 +160,7 @@ TEST_F(ShardLifecycle, OnlyShardsThatAreAddedLaterAreNew) {
 TEST_F(ShardLifecycle, AfterACancelledRemovalTheMembersJoinAgain) {
   refuseToShrink();
   const std::string first_join = calls_[HookVerb::kJoin].back().operation_id;
-  clock.advance(std::chrono::seconds(5));  // The removal keeps its turn for that long.
+  clock.advance(std::chrono::seconds(5));  // the removal blocks other operations for this long
   scaleTo(2);
   EXPECT_NE(calls_[HookVerb::kJoin].back().operation_id, first_join);
   EXPECT_THAT(joinedAsNew(), ElementsAre("db-1-0", "db-1-1", "db-1-2"));

@@ -1,4 +1,4 @@
-// A terminating pod on a node that does not answer may never end. It holds up no other removal.
+// A pod on an unreachable node may never finish terminating, so it must not block other removals.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/group_harness.h"
@@ -26,7 +26,7 @@ TEST_F(SilentNodes, TheLeaderOfAHibernatedGroupStops) {
   EXPECT_THAT(reason(), HasSubstr("db-0-2 is stopping on node"));
 }
 
-TEST_F(SilentNodes, AScaleInGoesOn) {
+TEST_F(SilentNodes, AScaleInContinuesWhileARemovedPodHangs) {
   put(1, 5);
   silence("db-0-4");
   put(1, 3);

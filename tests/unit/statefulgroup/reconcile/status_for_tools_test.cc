@@ -14,8 +14,9 @@ using ::testing::Not;
 
 class StatusForTools : public GroupTest {};
 
-// It multiplies the average by the number of pods that it finds, and sets spec.replicas.
-TEST_F(StatusForTools, AnAutoscalerFindsAsManyPodsAsReplicasCounts) {
+// A HorizontalPodAutoscaler multiplies the average by the number of selected pods, and sets
+// spec.replicas.
+TEST_F(StatusForTools, TheSelectorMatchesAsManyPodsAsSpecReplicas) {
   put(1, 3);
   EXPECT_THAT(status()["selector"], Not(HasSubstr("stowage.dev/shard")));
   put(2, 3);
@@ -55,7 +56,7 @@ TEST_F(StatusForTools, AStatusIsWrittenOnceAlthoughAnOlderDefinitionDropsFields)
   unready = {"db-0-1"};
   settle();
   EXPECT_EQ(status()["readyReplicas"], 2);
-  // Another operator does not know what was dropped.
+  // A restarted operator does not know which fields were dropped, so it may write once more.
   restart();
   pass();
   const int later = cluster.writes();
@@ -91,7 +92,7 @@ TEST_F(StatusForTools, AfterARollbackNoReplicaCountsAsUpdated) {
   EXPECT_EQ(status()["availableReplicas"], 3);
 }
 
-// Its pod went, and the quota has no room for the next: that is a rollout that fails.
+// The old pod was deleted, and the quota rejects the new one. This counts as a failed rollout.
 TEST_F(StatusForTools, ARolloutThatCannotCreateItsPodsHalts) {
   put(1, 3);
   cluster.trial = statefulgroup::Answer();
@@ -110,7 +111,7 @@ TEST_F(StatusForTools, ARolloutThatCannotCreateItsPodsHalts) {
   EXPECT_EQ(status()["availableReplicas"], 3);
 }
 
-TEST_F(StatusForTools, EachDifferentShardIsCheckedBeforeARollout) {
+TEST_F(StatusForTools, ARejectedShardOverrideIsFoundBeforeTheRolloutStarts) {
   put(3, 3);
   takeRemovals();
   cluster.admission = [](const Json& pod) -> std::string {

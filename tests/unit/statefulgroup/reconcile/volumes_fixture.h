@@ -23,7 +23,7 @@ class GroupVolumes : public GroupTest {
   Json claim(const std::string& name) {
     return (*cluster.find(statefulgroup::Resource::kClaims, name))["spec"];
   }
-  // Every volume has that size and class.
+  // Sets this capacity and attributes class in the status of every claim.
   void have(const char* storage, const char* attributes_class = "") {
     for (const std::string& name : claims())
       cluster.setClaimStatus(name, {{"capacity", {{"storage", storage}}},

@@ -43,7 +43,7 @@ TEST_F(GroupVolumes, AnInfeasibleExpansionCanBeReverted) {
   EXPECT_EQ(condition("StorageResizing"), "False/Infeasible");
   put(1, 3, claimsOf("2Gi"));
   EXPECT_EQ(claim("data-db-0-0")["resources"]["requests"]["storage"], "2Gi");
-  // The template has its old size again. The claim cannot request that, and needs nothing.
+  // The template returns to its old size. The claim cannot request that size, and needs no change.
   cluster.setClaimStatus("data-db-0-0", infeasible);
   put(1, 3, claimsOf("1Gi"));
   EXPECT_EQ(claim("data-db-0-0")["resources"]["requests"]["storage"], "2Gi");
@@ -58,7 +58,7 @@ TEST_F(GroupVolumes, ARefusedExpansionIsReportedAndDelaysNothingElse) {
   EXPECT_EQ(condition("StorageResizing"), "False/NotSupported");
   EXPECT_THAT(reason(), HasSubstr("cannot grow to 2Gi: the storageclass must support resize"));
   takeRemovals();
-  // The template cannot be made smaller again. An update completes all the same.
+  // The template's size cannot be reduced again, but an update must still complete.
   Json next = claimsOf("2Gi");
   next.update(withImage("example.test/db:2"));
   put(1, 3, next);
@@ -66,7 +66,7 @@ TEST_F(GroupVolumes, ARefusedExpansionIsReportedAndDelaysNothingElse) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
   EXPECT_EQ(condition("StorageResizing"), "False/NotSupported");
   EXPECT_EQ(claim("data-db-0-0")["resources"]["requests"]["storage"], "1Gi");
-  // It is tried again.
+  // The operator retries the expansion.
   cluster.claims_are_fixed.clear();
   clock.advance(seconds(31));
   settle();
@@ -79,7 +79,7 @@ TEST_F(GroupVolumes, ARefusedExpansionIsReportedAndDelaysNothingElse) {
   EXPECT_EQ(condition("StorageResizing"), "False/Idle");
 }
 
-TEST_F(GroupVolumes, AMemberIsRecreatedAlthoughItsClaimMayNotGrow) {
+TEST_F(GroupVolumes, AMemberIsRecreatedAlthoughItsClaimCannotGrow) {
   Json more = claimsOf("1Gi");
   more["volumeExpansionPolicy"] = "OnRecreate";
   put(1, 3, more);
@@ -168,13 +168,13 @@ TEST_F(GroupVolumes, AFileSystemThatGrowsOfflineGetsANewPod) {
   clock.advance(seconds(1));
   cluster.setClaimStatus("data-db-0-0", fileSystemPending());
   settle();
-  // Its node has some time first.
+  // The kubelet first gets time to grow the file system online.
   EXPECT_EQ(condition("StorageResizing"), "True/FileSystemResizePending");
   EXPECT_THAT(takeRemovals(), IsEmpty());
   clock.advance(seconds(121));
   settle();
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-0"));
-  // The time before the new pod does not count against it.
+  // The waiting time starts again with the new pod.
   clock.advance(seconds(121));
   settle();
   EXPECT_THAT(takeRemovals(), IsEmpty());
@@ -215,7 +215,7 @@ TEST_F(GroupVolumes, TheVolumeOfAnUnavailableMemberGrows) {
   EXPECT_EQ(claim("data-db-0-0")["resources"]["requests"]["storage"], "1Gi");
 }
 
-// The driver lacks the class, or has no resizer. An update may be what fixes that.
+// The storage driver lacks the class, or has no resizer. An update may be what fixes that.
 TEST_F(GroupVolumes, AChangeThatNeverCompletesDelaysNoUpdate) {
   put(1, 3, claimsOf("1Gi", "slow"));
   have("1Gi", "slow");
@@ -229,8 +229,8 @@ TEST_F(GroupVolumes, AChangeThatNeverCompletesDelaysNoUpdate) {
   EXPECT_EQ(condition("StorageResizing"), "True/Resizing");
 }
 
-// With whenDeleted Delete the group owns its claims. The last policy applies, also if the owner
-// references do not follow it yet.
+// With whenDeleted Delete, the group owns its claims. The latest policy applies, even if the owner
+// references do not reflect it yet.
 TEST_F(GroupVolumes, AreKeptIfTheRetentionPolicyChangesDuringHibernation) {
   // With terminationOrder Unordered there is no finalizer, so the deletion does not wait.
   for (const auto& [rest, order] : {std::pair("Hibernated", "RoleAware"),
@@ -250,7 +250,7 @@ TEST_F(GroupVolumes, AreKeptIfTheRetentionPolicyChangesDuringHibernation) {
   }
 }
 
-TEST_F(GroupVolumes, OfFormerMembersFollowTheRetentionPolicy) {
+TEST_F(GroupVolumes, ClaimsOfFormerMembersFollowTheRetentionPolicy) {
   Json more = withClaims({{"persistentVolumeClaimRetentionPolicy", {{"whenDeleted", "Delete"}}},
                           {"shardScaleInPolicy", "Allow"}});
   put(2, 3, more);

@@ -43,14 +43,14 @@ Json agentPodSpec(const kubeapi::StatefulGroup& group) {
   return Json::parse(agentPodText(group))["spec"];
 }
 
-// The operator with `agent_image` reconciles the group. Returns the revision's pinned image.
+// Chooses a revision as an operator with `agent_image` would, and returns its pinned agent image.
 std::string pinAfter(RevisionHistory& history, const std::string& change, const char* agent_image) {
   const RevisionChoice choice = chooseRevision(agentGroup(change), history, 0, agent_image);
   if (choice.kind != RevisionChoice::Kind::kCurrent) history.revisions.push_back(*choice.revision);
   return choice.revision->pinnedAgentImage();
 }
 
-TEST(AgentSpec, ItsHooksAreSwitchedOnAndNoOthers) {
+TEST(AgentSpec, EnablesOnlyTheHooksThatHaveCommands) {
   using namespace kubeapi::group;
   const Spec spec =
       agentGroup(R"({"agent": {"port": 99, "role": {"timeoutSeconds": 20}, "leave": {"command":
@@ -65,7 +65,7 @@ TEST(AgentSpec, ItsHooksAreSwitchedOnAndNoOthers) {
   EXPECT_EQ(spec.health_gates.mode, GateMode::kNone);
 }
 
-TEST(AgentPod, IsTheSameInEveryOperator) { expectGolden("pod-agent", agentPodText(agentGroup())); }
+TEST(AgentPod, MatchesTheGoldenFile) { expectGolden("pod-agent", agentPodText(agentGroup())); }
 
 TEST(AgentPod, TellsClusterAutoscalerThatOnlyItsOwnVolumeIsDisposable) {
   const std::string key = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
@@ -146,7 +146,7 @@ TEST(AgentRevision, KeepsItsImageUntilTheGroupIsRestarted) {
   EXPECT_EQ(pinAfter(history, "{}", "s:3"), "s:1") << "a rollback";
 }
 
-TEST(AgentRevision, AContainerThatIsNotThereIsNamed) {
+TEST(AgentRevision, AMissingContainerIsNamedInTheError) {
   const auto choice = chooseRevision(agentGroup(R"({"agent": {"container": "bd"}})"), {}, 0);
   EXPECT_EQ(choice.kind, RevisionChoice::Kind::kBlocked);
   EXPECT_THAT(choice.problem.message(), HasSubstr("the template has no container \"bd\""));

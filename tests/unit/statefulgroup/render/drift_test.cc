@@ -14,7 +14,7 @@ namespace {
 
 bool has(const Json& live, const Json& rendered) { return contains(live.dump(), rendered.dump()); }
 
-// Pointers to all values that have no members.
+// Returns JSON pointers to all leaf values.
 std::vector<std::string> leavesOf(const Json& value) {
   std::vector<std::string> out;
   const Json flat = value.flatten();
@@ -22,7 +22,7 @@ std::vector<std::string> leavesOf(const Json& value) {
   return out;
 }
 
-// Whether the patch restores the rendered object, and a second one is empty.
+// Returns true if the patch restores the rendered object, and no second patch is needed.
 bool heals(Json live, const Json& rendered) {
   const auto patch = healingPatch(live.dump(), rendered.dump());
   if (!patch) return false;
@@ -40,7 +40,7 @@ std::vector<Json> rendered() {
   return all;
 }
 
-TEST(Contains, SeesEveryFieldThatWasRendered) {
+TEST(Contains, DetectsAChangeInEveryRenderedField) {
   for (const Json& wanted : rendered()) {
     EXPECT_TRUE(has(wanted, wanted));
     for (const std::string& leaf : leavesOf(wanted)) {
@@ -59,7 +59,7 @@ TEST(Contains, SeesEveryFieldThatWasRendered) {
   }
 }
 
-TEST(Contains, AllowsWhatTheServerFillsInAndOthersAdd) {
+TEST(Contains, AllowsServerDefaultsAndMetadataAddedByOthers) {
   const Json wanted = rendered().at(1);
   Json live = wanted;
   live["status"] = {{"loadBalancer", Json::object()}};
@@ -79,7 +79,7 @@ TEST(Contains, AllowsWhatTheServerFillsInAndOthersAdd) {
   EXPECT_FALSE(has(live, wanted));
 }
 
-TEST(HealingPatch, HasOnlyTheDifferencesOfTheOperatorsFields) {
+TEST(HealingPatch, PatchesOnlyTheOperatorsFieldsThatDiffer) {
   const Json wanted = rendered().at(1);
   EXPECT_EQ(healingPatch(wanted.dump(), wanted.dump()), std::nullopt);
   Json live = wanted;
@@ -102,7 +102,7 @@ TEST(HealingPatch, HasOnlyTheDifferencesOfTheOperatorsFields) {
   }
 }
 
-TEST(HealingPatch, OfABudgetRemovesForeignFields) {
+TEST(HealingPatch, RemovesForeignFieldsFromABudget) {
   const auto group = groupWith();
   const Json wanted = Json::parse(renderBudget(group, Names(group), 0, 2).json);
   Json live = wanted;
@@ -125,14 +125,14 @@ TEST(Contains, ComparesAmountsByValue) {
   EXPECT_FALSE(has(Json{{"storage", "1024Mi"}}, Json{{"storage", "1Gi"}}));
 }
 
-TEST(Contains, IsFalseForWhatIsNoObject) {
+TEST(Contains, IsFalseIfEitherValueIsNotAJsonObject) {
   for (const char* odd : {"", "{", "[]", "5", "null"}) {
     EXPECT_FALSE(contains(odd, R"({"a":1})")) << odd;
     EXPECT_FALSE(contains(R"({"a":1})", odd)) << odd;
   }
 }
 
-TEST(Contains, OfTypedServicesSeesTheSame) {
+TEST(Contains, DetectsChangesInTypedServices) {
   for (const Json& wanted : rendered()) {
     if (wanted["kind"] != "Service") continue;
     kubeapi::OwnedService live;
@@ -156,7 +156,7 @@ TEST(Contains, OfTypedServicesSeesTheSame) {
   }
 }
 
-TEST(Contains, OfTypedBudgetsSeesTheSame) {
+TEST(Contains, DetectsChangesInTypedBudgets) {
   const auto group = groupWith();
   const std::string wanted = renderBudget(group, Names(group), 0, 2).json;
   kubeapi::Decoder<kubeapi::PodDisruptionBudget> decoder;

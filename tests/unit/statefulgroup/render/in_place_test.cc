@@ -23,7 +23,7 @@ Json basePod() {
       {"name": "side", "image": "s:1"}]})json");
 }
 
-// From a group to a changed one.
+// An update from one group spec to another.
 class Change {
  public:
   explicit Change(const Json& before, const Json& after)
@@ -37,7 +37,7 @@ class Change {
     return {from_group_.meta, names_, from_, {0, 1}, 0, false, 1, 3};
   }
   [[nodiscard]] InPlaceChange change() const { return inPlaceChange(inputs(), to_); }
-  // As the API server has it: with more than was rendered.
+  // Returns the pod as the API server would store it, with fields that were not rendered.
   [[nodiscard]] Json live() const {
     Json pod = Json::parse(renderPod(inputs()));
     pod["metadata"]["uid"] = "p-1";
@@ -53,7 +53,7 @@ class Change {
     EXPECT_TRUE(patch.has_value()) << patch.error().toString();
     return patch ? *patch : std::nullopt;
   }
-  // All patches applied, by name of subresource.
+  // Returns the pod with all patches applied, and records their subresources in `subresources`.
   Json applied(std::vector<std::string>* subresources = nullptr) const {
     Json pod = live();
     int version = 5;
@@ -82,7 +82,7 @@ class Change {
 
 Json specOf(const Json& pod) { return {{"template", {{"spec", pod}}}}; }
 
-// The base pod, changed at a place.
+// Returns the change that sets `value` at `pointer` in the base pod.
 Change changed(const std::string& pointer, const Json& value) {
   Json after = specOf(basePod());
   after[Json::json_pointer("/template/spec" + pointer)] = value;
@@ -152,7 +152,7 @@ TEST(InPlace, ImagesOfRunningContainersAreChanged) {
   EXPECT_EQ(pod["spec"]["containers"][1]["image"], "new:2");
   EXPECT_EQ(pod["spec"]["containers"][2]["image"], "s:1");
   EXPECT_EQ(pod["metadata"]["labels"]["controller-revision-hash"], "db-to");
-  // An init container has run.
+  // An init container has already run, so changing its image needs a new pod.
   EXPECT_EQ(changed("/initContainers/0/image", "new:2").change().recreate_field,
             "spec.initContainers[init].image");
 }
@@ -182,7 +182,7 @@ TEST(InPlace, CpuAndMemoryAreResizedFirst) {
                             "limits":{"memory":"4Gi","cpu":"3"}})"));
 }
 
-TEST(InPlace, ALimitAloneIsARequestToo) {
+TEST(InPlace, ResizingALimitAlsoResizesItsDefaultedRequest) {
   Json before = specOf(basePod());
   before["template"]["spec"]["containers"][1]["resources"] = {{"limits", {{"cpu", "1"}}}};
   Json after = before;
@@ -218,14 +218,14 @@ TEST(InPlace, OtherResizesNeedANewPod) {
             resources);
   EXPECT_EQ(field(changed("/initContainers/0/resources/requests/cpu", "2")),
             "spec.initContainers[init].resources");
-  // Burstable to Guaranteed.
+  // The QoS class would change from Burstable to Guaranteed.
   Json one = {{"containers", Json::array({{{"name", "main"}, {"image", "x:1"}}})}};
   one["containers"][0]["resources"] =
       Json::parse(R"({"requests":{"cpu":"1","memory":"1Gi"},"limits":{"cpu":"2","memory":"1Gi"}})");
   Json other = one;
   other["containers"][0]["resources"]["requests"]["cpu"] = "2";
   EXPECT_EQ(field(Change(specOf(one), specOf(other))), "status.qosClass");
-  // A variable keeps the amount that it was made from.
+  // An environment variable would keep the old amount.
   Json before = specOf(basePod());
   before["template"]["spec"]["containers"][1]["env"] = Json::parse(
       R"([{"name":"CPUS","valueFrom":{"resourceFieldRef":{"containerName":"main","resource":"requests.cpu"}}}])");
@@ -262,16 +262,17 @@ TEST(InPlace, EverythingElseNeedsANewPodAndSaysWhy) {
   EXPECT_EQ(field(Change(specOf(basePod()), after)), "spec.volumes");
   after = specOf(basePod());
   after["topology"]["leaderSpread"] = "Preferred";
-  EXPECT_EQ(field(Change(specOf(basePod()), after)), "");  // not this one's rule
+  // leaderSpread does not affect this replica.
+  EXPECT_EQ(field(Change(specOf(basePod()), after)), "");
   after["topology"]["failureDomains"] = Json::array();
   EXPECT_EQ(field(Change(specOf(basePod()), after)), "spec.affinity");
-  // What is no list.
+  // These fields should be lists, but are not.
   EXPECT_EQ(field(changed("/containers/0/env", 5)), "spec.containers[main].env");
   EXPECT_EQ(field(changed("/initContainers", 5)), "spec.initContainers");
   EXPECT_EQ(field(changed("/tolerations", "x")), "spec.tolerations");
 }
 
-TEST(InPlace, ResumesWhereItStopped) {
+TEST(InPlace, ResumesAfterThePatchesThatWereAlreadyApplied) {
   Json after = specOf(basePod());
   after["template"]["spec"]["containers"][0]["resources"]["requests"]["cpu"] = "2";
   after["template"]["spec"]["containers"][1]["image"] = "s:2";
@@ -289,7 +290,7 @@ TEST(InPlace, ResumesWhereItStopped) {
   }());
 }
 
-TEST(InPlace, NamesTheUidOfItsPod) {
+TEST(InPlace, RefusesToPatchAnotherPodOrAMalformedOne) {
   const Change change = changed("/containers/0/image", "new:2");
   const auto problem = [&](const Json& live) {
     const auto patch = nextInPlacePatch(change.inputs(), revisionOf(groupWith()), live.dump());
@@ -316,7 +317,7 @@ TEST(InPlace, NamesTheUidOfItsPod) {
   EXPECT_TRUE(refused(Json::array()));
 }
 
-TEST(QosOf, IsThatOfTheApiServer) {
+TEST(QosOf, MatchesTheQosClassOfTheApiServer) {
   const auto qos = [](const char* containers) {
     return qosOf(Json::parse(std::string(R"({"containers":)") + containers + "}"));
   };

@@ -1,4 +1,4 @@
-// Claims, Services, budgets and revisions as they are rendered.
+// Tests the rendering of claims, Services, budgets and revisions.
 #include <gmock/gmock.h>
 
 #include "statefulgroup/render/budget_renderer.h"
@@ -32,7 +32,7 @@ kubeapi::StatefulGroup withRetention(const char* when_deleted) {
   return group;
 }
 
-TEST(RenderClaim, GoldenFiles) {
+TEST(RenderClaim, MatchesTheGoldenFile) {
   const auto group = withRetention("Delete");
   const Names names(group);
   const RenderedObject claim = renderClaim(group, names, group.spec.claim_templates[1], {1, 2});
@@ -76,7 +76,7 @@ TEST(ClaimOwnerPatch, FollowsThePolicyAndKeepsOtherOwners) {
   }
 }
 
-TEST(RenderServices, GoldenFiles) {
+TEST(RenderServices, MatchTheGoldenFiles) {
   const auto group = groupFromText(kEverything);
   Json all = Json::array();
   for (const auto& service : renderServices(group, Names(group), {{0, 0}, {0, 1}})) {
@@ -94,7 +94,7 @@ TEST(RenderServices, AreThoseThatTheSpecNames) {
   };
   EXPECT_THAT(rendered(Json::object(), {}), ElementsAre("db-0-peers", "db-1-peers"));
   EXPECT_THAT(rendered({{"headless", {{"policy", "None"}}}}, {{0, 1}}), IsEmpty());
-  // A shard that is on its way out.
+  // A shard that is being removed keeps its Service.
   EXPECT_THAT(rendered(Json::object(), {{3, 0}}),
               ElementsAre("db-0-peers", "db-1-peers", "db-3-peers"));
   const Json none = {{"policy", "None"}};
@@ -105,24 +105,24 @@ TEST(RenderServices, AreThoseThatTheSpecNames) {
                         {"client", {{"policy", "Create"}, {"roles", Json::array({"leader"})}}}},
                        {}),
               ElementsAre("db-0-client", "db-0-leader", "db-1-client", "db-1-leader"));
-  // Roles have their Services beside that for clients.
+  // Role Services are created only together with the client Service.
   EXPECT_THAT(rendered({{"headless", none}, {"client", {{"roles", Json::array({"leader"})}}}}, {}),
               IsEmpty());
 }
 
-TEST(RenderServices, OfAGroupNamedStatefulSetAreThoseOfAStatefulSet) {
+TEST(RenderServices, UseTheStatefulSetsServiceNameWithStatefulSetNaming) {
   const auto group = groupWith({{"naming", "StatefulSet"}});
   EXPECT_THAT(namesOf(renderServices(group, Names(group), {})), ElementsAre("db"));
 }
 
-TEST(RenderBudget, GoldenFile) {
+TEST(RenderBudget, MatchesTheGoldenFile) {
   const auto group = groupWith({{"disruption", {{"unhealthyPodEvictionPolicy", "AlwaysAllow"}}}});
   const RenderedObject budget = renderBudget(group, Names(group), 1, 2);
   EXPECT_EQ(budget.name, "db-1");
   expectGolden("budget", budget.json);
 }
 
-TEST(RenderRevision, GoldenFileThatReadsBack) {
+TEST(RenderRevision, MatchesTheGoldenFileAndCanBeParsedAgain) {
   const auto group = groupFromText(kEverything);
   const Revision revision = revisionOf(group, "db-95f7vflxf5", 4);
   const RenderedObject rendered = renderRevision(group, revision);
@@ -138,7 +138,7 @@ TEST(RenderRevision, GoldenFileThatReadsBack) {
   EXPECT_EQ(read->data(), revision.data());
 }
 
-TEST(RenderRevision, PatchesAreFenced) {
+TEST(RenderRevision, PatchesHaveUidAndResourceVersionPreconditions) {
   const Json number = Json::parse(revisionNumberPatch(9, {"r-1", "5"}, {}));
   EXPECT_EQ(number["metadata"]["resourceVersion"], "5");
   EXPECT_EQ(number["metadata"]["uid"], "r-1");

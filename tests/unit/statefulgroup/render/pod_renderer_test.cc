@@ -12,7 +12,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::SizeIs;
 
-// One pod of a group, with what it is made from.
+// One pod of a group, together with the inputs that it is rendered from.
 struct Rendered {
   explicit Rendered(kubeapi::StatefulGroup from)
       : group(std::move(from)), names(group), revision(revisionOf(group)) {}
@@ -75,8 +75,9 @@ TEST(RenderPod, GoesToTheOperatorsSchedulerUnlessItsTemplateNamesOne) {
             "theirs");
 }
 
-// docs/decisions/0022: it lifts guards of local data and budgets.
-TEST(RenderPod, OnlyTheTemplateSaysThatTheAutoscalerMayEvict) {
+// This annotation would override the autoscaler's protection of local data and budgets
+// (docs/decisions/0022).
+TEST(RenderPod, SafeToEvictIsSetOnlyIfTheTemplateSetsIt) {
   const std::string key = "cluster-autoscaler.kubernetes.io/safe-to-evict";
   const auto annotations = [](const Json& metadata) {
     const Json spec = {
@@ -89,7 +90,7 @@ TEST(RenderPod, OnlyTheTemplateSaysThatTheAutoscalerMayEvict) {
     EXPECT_EQ(annotations({{"annotations", {{key, value}}}}).value(key, ""), value);
 }
 
-TEST(RenderPod, GoldenFiles) {
+TEST(RenderPod, MatchesTheGoldenFiles) {
   expectGolden("pod-minimal", Rendered(groupWith()).text());
   Rendered everything(groupFromText(kEverything));
   everything.first = true;
@@ -110,7 +111,7 @@ TEST(RenderPod, DependsOnTheRevisionAndNotOnThePresentSpec) {
   EXPECT_EQ(after.text(), before.text());
 }
 
-TEST(RenderPod, LabelsOfTheOperatorWinAndThoseOfAppsAreTheUsers) {
+TEST(RenderPod, UsersCanOverrideAppLabelsButNotTheOperatorsLabels) {
   const Json labels = Rendered(groupFromText(kEverything)).labels();
   EXPECT_EQ(labels["app.kubernetes.io/name"], "etcd");
   EXPECT_EQ(labels["app.kubernetes.io/instance"], "db");
@@ -156,19 +157,19 @@ TEST(RenderPod, SetsVariablesThatScalingDoesNotChange) {
       EXPECT_FALSE(known.contains("STOWAGE_SHARDS"));
     }
   }
-  // The user's variables come after ours and win.
+  // The user's variables come after the operator's, so they take precedence.
   const Json env = rendered.spec()["containers"][0]["env"];
   EXPECT_EQ(env.back(), (Json{{"name", "STOWAGE_SHARD"}, {"value", "mine"}}));
 }
 
-// Such a pod has only the rules of its shard.
+// A pod of a single-shard group has only the placement rules of its shard.
 Rendered singleShard(kubeapi::StatefulGroup group) {
   Rendered rendered(std::move(group));
   rendered.shards = 1;
   return rendered;
 }
 
-TEST(RenderPod, QuorumSafePodsOfASlotRepelEachOther) {
+TEST(RenderPod, QuorumSafeAddsAntiAffinityBetweenPodsOfOneSlot) {
   const Json selector = {
       {"matchLabels",
        {{"stowage.dev/group-uid", "u-1"}, {"stowage.dev/shard", "1"}, {"stowage.dev/slot", "0"}}}};
@@ -181,13 +182,13 @@ TEST(RenderPod, QuorumSafePodsOfASlotRepelEachOther) {
   EXPECT_FALSE(required.spec().contains("affinity"));
 }
 
-TEST(RenderPod, MaxPerDomainIsRepulsionForOneAndACapForMore) {
+TEST(RenderPod, MaxPerDomainIsAnAntiAffinityForOneAndASpreadConstraintForMore) {
   EXPECT_THAT(keys(singleShard(groupWith(domain({{"maxPerDomain", 1}}))).repelled("preferred")),
               ElementsAre("zone"));
   const Json must = {{"maxPerDomain", 1}, {"whenUnsatisfiable", "DoNotSchedule"}};
   Json must_and_safe = must;
   must_and_safe["quorumSafe"] = "Required";
-  // One in each domain is safe, too.
+  // One member per domain is already quorum safe, so no second term is added.
   EXPECT_THAT(keys(singleShard(groupWith(domain(must_and_safe))).repelled("required")),
               ElementsAre("zone"));
   const Json cap =
@@ -200,14 +201,14 @@ TEST(RenderPod, MaxPerDomainIsRepulsionForOneAndACapForMore) {
       singleShard(groupWith(domain({{"maxPerDomain", 2}}))).spec()["topologySpreadConstraints"][0];
   EXPECT_EQ(wish["whenUnsatisfiable"], "ScheduleAnyway");
   EXPECT_FALSE(wish.contains("minDomains"));
-  // The user's own wish for that key stands.
+  // The user's own soft constraint for that key is kept instead.
   Json both = domain({{"maxPerDomain", 2}});
   both["template"]["spec"]["topologySpreadConstraints"] = Json::array(
       {{{"topologyKey", "zone"}, {"maxSkew", 1}, {"whenUnsatisfiable", "ScheduleAnyway"}}});
   EXPECT_THAT(singleShard(groupWith(both)).spec()["topologySpreadConstraints"], SizeIs(1));
 }
 
-TEST(RenderPod, SpreadingTheGroupRequiresNothingAndKeepsTheUsersConstraint) {
+TEST(RenderPod, SpreadingTheGroupAddsNoRequiredRuleAndKeepsTheUsersConstraint) {
   Json spec = Json::object();
   EXPECT_EQ(Rendered(groupWith(spec)).repelled("required"),
             singleShard(groupWith(spec)).repelled("required"));
@@ -220,12 +221,13 @@ TEST(RenderPod, SpreadingTheGroupRequiresNothingAndKeepsTheUsersConstraint) {
   EXPECT_EQ(constraints[0], own[0]);
   EXPECT_THAT(keys(constraints),
               ::testing::ElementsAre("kubernetes.io/hostname", "topology.kubernetes.io/zone"));
-  // On nodes without zones, a constraint by zone would turn the user's off.
+  // On nodes without zone labels, a zone constraint would disable the user's constraint.
   made.domains = {{"kubernetes.io/hostname", 3}, {"topology.kubernetes.io/zone", 0}};
   EXPECT_EQ(made.spec()["topologySpreadConstraints"], own);
 }
 
-// Karpenter keeps these after it has dropped all anti-affinities, and the last one longest.
+// When Karpenter relaxes preferences, it drops all anti-affinities before these constraints, and
+// keeps the last constraint longest.
 TEST(RenderPod, SoftConstraintsSpreadAShardOverZonesAndThenTheGroupOverNodes) {
   const Json constraints = Rendered(groupWith(Json::object())).spec()["topologySpreadConstraints"];
   ASSERT_THAT(keys(constraints),
@@ -265,8 +267,8 @@ TEST(RenderPod, WithoutRulesHasNoAffinity) {
   EXPECT_FALSE(Rendered(groupWith(topologyOf(Json::array()))).spec().contains("affinity"));
 }
 
-// The definition leaves the pod spec open: whatever is in it, something is rendered for the API
-// server to judge, and what was malformed is still there for it to see.
+// The CustomResourceDefinition does not validate the pod spec. The renderer must keep malformed
+// fields, so that the API server can reject them.
 TEST(RenderPod, PassesOnMalformedPodSpecs) {
   for (const char* member :
        {"affinity", "topologySpreadConstraints", "volumes", "tolerations", "nodeSelector",
@@ -290,7 +292,7 @@ TEST(RenderPod, PassesOnMalformedPodSpecs) {
   const Rendered rendered(groupFromText(spec.dump()));
   EXPECT_EQ(rendered.spec()["initContainers"][0], "x");
   EXPECT_EQ(rendered.spec()["affinity"]["podAntiAffinity"], 7);
-  // A revision of another client.
+  // Another client may have written a malformed revision.
   auto strange = Revision::fromData("db-r", 1, R"({"renderVersion":1,"template":{"metadata":5,
     "spec":{}},"shardOverrides":[{"shards":"x,-,99999999999999,1-","labels":5,"tolerations":{},
     "priorityClassName":[]}]})");
