@@ -1,4 +1,4 @@
-# Our rules against the code that they come from, in Go, as an oracle. Needs go and the modules of
+# Compares our rules with the upstream Go code that they come from. Needs go and the modules of
 # tests/controlplane.
 add_subdirectory(cel)
 stowage_test(stowage_allocator_oracle_test LABEL integration TIMEOUT 1200 SOURCES apimachinery_oracle.cc scheduler/oracle_process.cc allocator_oracle_test.cc DEPS stowage_dra stowage_testing_process stowage_testing_controlplane nlohmann_json::nlohmann_json)

@@ -1,8 +1,8 @@
-# Fuzz targets (fuzz_target.h). With preset fuzz: one libFuzzer program <target>_fuzz each. In every
-# build with tests: stowage_fuzz_replay_test runs all of them on tests/fuzz/corpus/<target>/.
+# Fuzz targets (fuzz_target.h). The preset fuzz builds a libFuzzer program <target>_fuzz for each. In every
+# build with tests, stowage_fuzz_replay_test runs all of them on tests/fuzz/corpus/<target>/.
 add_custom_target(fuzz-targets)
 
-# stowage_fuzz_target(names... SOURCES files DEPS targets): the targets that `files` register.
+# stowage_fuzz_target(names... SOURCES files DEPS targets): declares the fuzz targets that `files` register.
 # Every name needs seeds in corpus/<name>/.
 function(stowage_fuzz_target)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
@@ -51,7 +51,7 @@ stowage_fuzz_target(scheduler_config cluster_file manifest_file
   SOURCES files_fuzz.cc DEPS stowage_input)
 
 if(STOWAGE_BUILD_TESTS)
-  # The names of the etcd agent clash with those of the operator, so its source stays out of the batch.
+  # The etcd agent's identifiers clash with the operator's, so its source stays out of the unity build.
   list(REMOVE_ITEM replay_sources etcd_agent_fuzz.cc)
   stowage_test(stowage_fuzz_replay_test SOURCES replay_main.cc fuzz_target.cc ${replay_sources} DEPS stowage_base ${replay_libraries})
   target_sources(stowage_fuzz_replay_test PRIVATE etcd_agent_fuzz.cc)

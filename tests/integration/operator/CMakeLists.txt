@@ -1,10 +1,10 @@
-# An operator as a process, and whoever watches its groups: for all programs that need one.
+# Helpers that run the operator as a process and watch its groups. Several test programs share them.
 stowage_test_helpers(stowage_it_operator
   SOURCES operator_world.cc group_watcher.cc ../statefulgroup/group_api.cc
   DEPS stowage_it_scheduler stowage_testing_http stowage_testing_statefulgroup stowage_k8sclient stowage_statefulgroup)
 
 file(GLOB tests CONFIGURE_DEPENDS *_test.cc)
-# Where the operator dies is compiled into builds with failpoints only.
+# The crash tests need an operator that was built with failpoints.
 if(NOT STOWAGE_FAILPOINTS)
   list(FILTER tests EXCLUDE REGEX crash_table_test)
 endif()

@@ -11,7 +11,7 @@ namespace stowage::testing {
 
 namespace {
 
-// By its address (tests/tools/hollow_status.py).
+// Derives the pod's name from its IP address, which tests/tools/hollow_status.py assigns.
 std::string podAt(const std::string& host) {
   int shard = 0;
   int ordinal = 0;

@@ -18,20 +18,21 @@ class AgentWorld : public OperatorWorld {
   AgentWorld();
   void SetUp() override;
 
-  // A patch of a spec whose pods have agents, with `more`.
+  // Returns a spec patch that gives the pods agents, merged with `more`.
   static Json withAgents(Json more = Json::object());
   // The settings of a hook that calls these agents.
   [[nodiscard]] Json http(int timeout_seconds = 2) const {
     return {{"port", agents_.port()}, {"timeoutSeconds", timeout_seconds}};
   }
 
-  // The answer of the pod's agent: "yes" (200), "" (none), "wait: reason" (202), or another reason
-  // (409). docs/reference/hooks.md has the verbs. By default all answers are "yes".
+  // Returns the answer of the pod's agent: "yes" (200), "" (no response), "wait: reason" (202), or
+  // any other text as a refusal (409). docs/reference/hooks.md lists the verbs. The default is
+  // "yes".
   using Answers = std::function<std::string(const std::string& verb, const std::string& pod)>;
   void answer(Answers answers);
   // The requests to the agents since the last call, in order: "switchover db-0-2".
   std::vector<std::string> takeAsked();
-  // The number of such requests since the last takeAsked().
+  // Returns how often this request was made since the last takeAsked().
   int count(const std::string& question);
 
   // From now on the agents report this leader, in the next term. At first ordinal 0 leads.

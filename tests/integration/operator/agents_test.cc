@@ -52,8 +52,8 @@ class AgentsIt : public AgentWorld {
   }
 };
 
-// What answers go by, off at first. Agents are asked until the fixture ends, which is after a
-// test's own variables have gone.
+// A flag that controls the agents' answers, initially false. It is shared because agents are called
+// until the fixture is destroyed, which is after the test's local variables.
 using Switch = std::shared_ptr<std::atomic<bool>>;
 Switch makeSwitch() { return std::make_shared<std::atomic<bool>>(false); }
 
@@ -77,7 +77,8 @@ TEST_F(AgentsIt, ALeaderThatCannotSwitchOverKeepsItsPodUnlessThePolicyIsProceed)
   EXPECT_THAT(eventsOf("db", "SwitchoverSucceeded"), IsEmpty());
 }
 
-// No regular probe comes within the test's patience: the handover itself has to ask for the roles.
+// The probe period is longer than the test waits, so the switchover itself must trigger the role
+// probes.
 TEST_F(AgentsIt, ATaintOfAnAutoscalerMovesTheLeaderAndItsLabel) {
   Json spec = switchover(60, "Block");
   spec["roleProbe"] = {{"source", "HTTP"}, {"http", http()}, {"periodSeconds", 300}};
@@ -98,7 +99,8 @@ TEST_F(AgentsIt, ATaintOfAnAutoscalerMovesTheLeaderAndItsLabel) {
   EXPECT_EQ(cluster_.kubectl({"taint", "node", node, taint + "-"}).exit_code, 0);
 }
 
-// The test asks as the rebalancer does: a dry run of the eviction, then the condition.
+// The test requests the move as the rebalancer does: it dry-runs the eviction, then sets the
+// condition.
 TEST_F(AgentsIt, ALeaderSwitchesOverBeforeItIsMoved) {
   create(switchover(60, "Block"));
   setRoles();
@@ -173,7 +175,7 @@ TEST_F(AgentsIt, APodThatChangesWhileItsAgentIsAskedDoesNotHoldUpTheRollout) {
   EXPECT_THAT(removals(mark), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
 }
 
-// Until there is a yes, however long that takes.
+// With failurePolicy Block, the operator waits until the agent agrees, however long that takes.
 TEST_F(AgentsIt, AHealthGateBlocksADisruptionAndTheNextOneUntilTheMemberHasCaughtUp) {
   create(gates(2, "Block"));
   const Switch may_go = makeSwitch();
@@ -198,7 +200,7 @@ TEST_F(AgentsIt, AHealthGateBlocksADisruptionAndTheNextOneUntilTheMemberHasCaugh
   EXPECT_THAT(removals(mark), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
 }
 
-// Found by this test: what does not catch up held the rollout whatever the policy was.
+// The failure policy also applies to the post-restart hook.
 TEST_F(AgentsIt, WithFailurePolicyProceedTheOperatorStopsWaitingForAMemberThatDoesNotCatchUp) {
   create(gates(2, "Proceed"));
   answer([this](const std::string& verb, const std::string& pod) {
@@ -214,7 +216,7 @@ TEST_F(AgentsIt, WithFailurePolicyProceedTheOperatorStopsWaitingForAMemberThatDo
              "waits no longer");
 }
 
-// Joining is asked for once, and leaving until it is done: no time ends that.
+// The operator calls join once. It repeats leave until it succeeds, even after the timeout.
 TEST_F(AgentsIt, AMemberLeavesBeforeItsPodIsDeletedAndJoinsOnce) {
   create({{"replicas", 3},
           {"roleProbe", {{"source", "HTTP"}, {"http", http()}, {"periodSeconds", 1}}},
@@ -241,8 +243,7 @@ TEST_F(AgentsIt, AMemberLeavesBeforeItsPodIsDeletedAndJoinsOnce) {
   EXPECT_THAT(takeAsked(), Not(Contains(HasSubstr("join"))));
 }
 
-// Found by reading: a pass waited for one after another, however many there were, and did nothing
-// else meanwhile.
+// A reconcile must not wait for all hanging agents in turn, because it does nothing else meanwhile.
 TEST_F(AgentsIt, HangingAgentsDelayNeitherHealingNorOtherShards) {
   constexpr auto kHang = 8s;
   Json spec = gates(600, "Block", static_cast<int>(kHang.count()));
@@ -267,7 +268,7 @@ TEST_F(AgentsIt, HangingAgentsDelayNeitherHealingNorOtherShards) {
         return now.contains("db-3-0") && now.at("db-3-0") != before;
       },
       kPatience));
-  // It waited for one that hung, and not for four.
+  // The operator waited for one hanging agent, not for all four.
   EXPECT_LT(Clock::now() - deleted, 2 * kHang);
   EXPECT_THAT(removals(mark), IsEmpty());
   *all_answer = true;

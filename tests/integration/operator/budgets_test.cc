@@ -25,7 +25,7 @@ class RaisedFloorIt : public OperatorWorld {
         kPatience))
         << budget.dump(1);
   }
-  // Of five members three are a quorum: with `raised` four have to stay, and three with `lowered`.
+  // Three of five members are a quorum. `raised` must require four to stay, and `lowered` three.
   void expectFourOfFiveToStay(Json raised, const Json& lowered) {
     raised["replicas"] = 5;
     createGroup("db", raised);

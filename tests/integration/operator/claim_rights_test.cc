@@ -1,5 +1,5 @@
-// Claims of other owners with the names of a group's claims, on a real API server with its
-// StatefulSet controller and garbage collector.
+// Tests claims that have the names of a group's claims but belong to another owner, on a real API
+// server with its StatefulSet controller and garbage collector.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -56,7 +56,7 @@ TEST_F(ClaimRightsIt, AGroupTakesNoClaimsFromARunningStatefulSet) {
   ASSERT_TRUE(waitFor([&] { return claimsOfTheNamespace().size() == 3; }, kPatience));
   createGroup("db", likeTheStatefulSet());
   awaitEvent("NameConflict", "pod db-0 already exists and belongs to StatefulSet/db");
-  // Scaled to zero, it would use them again.
+  // A StatefulSet that is scaled to zero keeps its claims, because it would use them again.
   ASSERT_EQ(cluster_.kubectl({"scale", "sts", "db", "-n", ns_, "--replicas=0"}).exit_code, 0);
   awaitEvent("NameConflict", "claim data-db-0 already exists and belongs to StatefulSet/db");
   for (const Json& claim : claimsOfTheNamespace()) {
@@ -68,7 +68,7 @@ TEST_F(ClaimRightsIt, AGroupTakesNoClaimsFromARunningStatefulSet) {
   for (const Json& claim : claimsOfTheNamespace())
     EXPECT_FALSE(claim["metadata"].contains("deletionTimestamp")) << claim;
   EXPECT_THAT(claimsOfTheNamespace(), SizeIs(3));
-  // The right way: its pods are left behind, and come with their claims.
+  // The supported way is to orphan the StatefulSet's objects. The group then adopts the claims.
   deleteObject({"sts", "db", "--cascade=orphan"});
   createGroup("db", likeTheStatefulSet());
   awaitRest("db");
@@ -77,7 +77,7 @@ TEST_F(ClaimRightsIt, AGroupTakesNoClaimsFromARunningStatefulSet) {
     EXPECT_EQ(claim["metadata"]["ownerReferences"][0]["uid"], group) << claim;
 }
 
-// kubectl delete --cascade=orphan, and the group again.
+// The group is deleted with `kubectl delete --cascade=orphan` and then created again.
 TEST_F(ClaimRightsIt, ClaimsOfAnEarlierGroupAreAdoptedWithoutARestart) {
   makeVolumes(3);
   Json spec = withVolume("1Gi", "slow");

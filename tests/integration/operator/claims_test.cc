@@ -1,5 +1,5 @@
-// Claims that remain after their members were removed, on a real API server: which members may use
-// them again. life_test.cc has their deletion by policy.
+// Tests when the claims of removed members may be reused, on a real API server. life_test.cc tests
+// their deletion by the retention policy.
 #include <gmock/gmock.h>
 
 #include "integration/operator/volume_world.h"
@@ -42,7 +42,7 @@ class RetainedClaimsIt : public VolumeWorld {
   }
 };
 
-// Without a membership there is nothing that a volume could have been removed from.
+// Without membership hooks, no member is removed from a consensus, so its data can be reused.
 TEST_F(RetainedClaimsIt, AMemberGetsItsVolumeBackAfterScalingAndInARecreatedGroup) {
   makeVolumes(5);
   create(5);
@@ -62,8 +62,8 @@ TEST_F(RetainedClaimsIt, AMemberGetsItsVolumeBackAfterScalingAndInARecreatedGrou
   }
 }
 
-// What was removed from a consensus is given to nobody, until somebody has looked at it.
-TEST_F(RetainedClaimsIt, TheVolumeOfAFormerMemberIsNotReusedWithoutConsent) {
+// The data of a member that left the consensus is not reused until a user has reviewed it.
+TEST_F(RetainedClaimsIt, TheVolumeOfAFormerMemberIsNotReusedUntilItsQuarantineIsLifted) {
   makeVolumes(6);
   create(5, membership());
   const std::string fourth = claimUid(3);
@@ -81,7 +81,7 @@ TEST_F(RetainedClaimsIt, TheVolumeOfAFormerMemberIsNotReusedWithoutConsent) {
       << reason();
   await("db", "Available", "True/QuorumHeld");
   EXPECT_THAT(pods("db"), SizeIs(3));
-  // It is good, somebody says; the other one is not.
+  // The user approves one claim and deletes the other.
   patchClaim(3, {{"annotations", {{"stowage.dev/quarantined", nullptr}}}});
   awaitPod("db-0-3");
   EXPECT_EQ(claimUid(3), fourth);
@@ -101,11 +101,11 @@ TEST_F(RetainedClaimsIt, WithReuseTheVolumeOfAFormerMemberIsUsedAgain) {
   takeAsked();
   scale(5);
   EXPECT_EQ(claimUid(4), fifth);
-  // Its data or not, it is a new member.
+  // The members must join again although they have their old data.
   EXPECT_THAT(takeAsked(), ElementsAre("join db-0-3", "join db-0-4"));
 }
 
-// One that somebody made beforehand, and one that somebody else's object owns.
+// A user has created one claim in advance, and another object owns a second one.
 TEST_F(RetainedClaimsIt, AnExistingClaimIsAdoptedUnlessItHasAnOwner) {
   makeVolumes(3);
   createAll(cluster_, {{{"apiVersion", "v1"},
@@ -135,7 +135,7 @@ TEST_F(RetainedClaimsIt, AnExistingClaimIsAdoptedUnlessItHasAnOwner) {
   EXPECT_THAT(namesOf("pods", "db"), ElementsAre("db-0-0", "db-0-2"));
   EXPECT_EQ(claimUid(0), mine);
   EXPECT_EQ(claim(1)["metadata"].value("labels", Json()), theirs.value("labels", Json()));
-  // Nobody's any more: it is the member's, with what is in it.
+  // Once the claim has no owner, the member adopts it with its data.
   patchClaim(1, {{"ownerReferences", nullptr}});
   awaitRest("db");
   EXPECT_EQ(theirs["uid"], claimUid(1));

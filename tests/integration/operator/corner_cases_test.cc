@@ -41,7 +41,7 @@ class CornerCasesIt : public OperatorWorld {
         kPatience))
         << getGroup("db")["status"].dump(1);
   }
-  // Since when a condition is what it is; "": there is none.
+  // Returns the lastTransitionTime of the pod's condition, or "" if it has no such condition.
   static std::string conditionTime(const Json& pod, const char* type) {
     for (const Json& one : pod["status"].value("conditions", Json::array())) {
       if (one["type"] == type) return one["lastTransitionTime"].get<std::string>();
@@ -87,7 +87,7 @@ TEST_F(CornerCasesIt, ASucceededPodIsRecreated) {
   awaitRest("db");
 }
 
-TEST_F(CornerCasesIt, OrdinalsPartitionsAndUnchangedSpecsKeepTheirPods) {
+TEST_F(CornerCasesIt, ShiftedOrdinalsRenumberPodsWhilePartitionsAndNoOpChangesKeepThem) {
   createGroup("db", Json::object());
   awaitRest("db");
   changeGroup("db", {{"ordinals", {{"start", 2}}}});
@@ -122,7 +122,7 @@ TEST_F(CornerCasesIt, APodHeldByAFinalizerIsRecreatedAtThePresentRevision) {
               kPatience));
   changeGroup("db", imagePatch("example.test/db:3"));
   EXPECT_TRUE(waitFor([&] { return namesOf("controllerrevisions", "db").size() == 3; }, kPatience));
-  EXPECT_EQ(uids("db"), before);  // and nobody else goes meanwhile
+  EXPECT_EQ(uids("db"), before);  // no other pod is deleted meanwhile
   mergeInto("pod", "db-0-2", {{"metadata", {{"finalizers", nullptr}}}});
   awaitRest("db");
   EXPECT_EQ(imageOf("db-0-2"), "example.test/db:3");
@@ -173,7 +173,7 @@ TEST_F(CornerCasesIt, ADeletedGroupRecreatesNothing) {
     EXPECT_THAT(write, Not(::testing::StartsWith("create "))) << write;
 }
 
-// Its owner reference still names the group.
+// The pod's owner reference still names the group.
 TEST_F(CornerCasesIt, APodWithoutItsLabelsIsFoundAgain) {
   createGroup("db", Json::object());
   awaitRest("db");
@@ -210,12 +210,12 @@ TEST_F(CornerCasesIt, ATerminatingClaimIsWaitedForAndAMissingOneIsCreated) {
   EXPECT_NE(claim("data-db-0-1"), first);
 }
 
-TEST_F(CornerCasesIt, MinReadySecondsHoldTheNextMember) {
+TEST_F(CornerCasesIt, MinReadySecondsDelayUpdatesAndRemovals) {
   createGroup("db", {{"minReadySeconds", 4}});
   awaitRest("db");
   changeGroup("db", imagePatch("example.test/db:2"));
   awaitRest("db");
-  // Each was made when the one before had been ready for that long.
+  // Each pod was created only after the previous one had been ready for minReadySeconds.
   const auto made = [&](const char* pod) {
     return pods("db").at(pod)["metadata"]["creationTimestamp"].get<std::string>();
   };
@@ -226,7 +226,7 @@ TEST_F(CornerCasesIt, MinReadySecondsHoldTheNextMember) {
   for (const auto& [before, after] : {std::pair{"db-0-2", "db-0-1"}, {"db-0-1", "db-0-0"}})
     EXPECT_GE(secondsOf(made(after)) - secondsOf(readyAt(before)), 3s) << after;
 
-  // One that stays and has just come back holds up those that leave.
+  // Scaling in waits until a remaining member that has just restarted is available.
   changeGroup("db", {{"replicas", 5}});
   awaitRest("db");
   const std::string old = uids("db").at("db-0-0");
@@ -282,7 +282,7 @@ TEST_F(CornerCasesIt, WithOrderedReadyAFailedMemberIsRecreatedBeforeItsSuccessor
   deleteByUid(cluster_, ns_, "pod", {"db-0-0"});
   awaitAnother("db-0-0", before);
   open("db-0-1");
-  // The second is available, the first is not: the third waits for the first.
+  // The second member is available and the first is not, so the third must wait.
   EXPECT_TRUE(waitFor([&] { return getGroup("db")["status"].value("availableReplicas", 0) == 1; },
                       kPatience));
   EXPECT_THAT(namesOf("pods", "db"), ElementsAre("db-0-0", "db-0-1"));
@@ -321,7 +321,8 @@ TEST_F(CornerCasesIt, APodThatToleratesTheTaintOfAFencedNodeIsRecreatedElsewhere
                                      {"lastTransitionTime", "2026-01-01T00:00:00Z"}}})}}}};
   ASSERT_EQ(cluster_.kubectl({"cordon", node}).exit_code, 0);
   setReady("db-0-1", false);
-  // As when its kubelet says nothing; the simulated one would at once (hollow_status.py).
+  // Stop the simulated kubelet, which would report the node as ready again at once
+  // (hollow_status.py).
   ASSERT_EQ(cluster_.kubectl({"annotate", "node", node, "example.test/silent=yes"}).exit_code, 0);
   ASSERT_EQ(cluster_
                 .kubectl({"patch", "node", node, "--subresource=status", "--type=strategic", "-p",
@@ -329,7 +330,7 @@ TEST_F(CornerCasesIt, APodThatToleratesTheTaintOfAFencedNodeIsRecreatedElsewhere
                 .exit_code,
             0);
   await("db", "Degraded", "True/NodeLost");
-  EXPECT_EQ(uids("db").at("db-0-1"), before);  // silent is not lost
+  EXPECT_EQ(uids("db").at("db-0-1"), before);  // the pod stays until its node is fenced
   EXPECT_TRUE(waitFor([&] { return !eventsOf("db", "ReplicaLost").empty(); }, kPatience));
   const std::string preconditions = "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute";
   ASSERT_EQ(cluster_.kubectl({"taint", "node", node, preconditions}).exit_code, 0);

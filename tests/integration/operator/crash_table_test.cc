@@ -27,7 +27,7 @@ const Json kByAnnotation = {{"mode", "PodAnnotation"}};
 
 class CrashTableIt : public OperatorWorld {
  protected:
-  // The operator of the test ends, `change` comes about, and another one dies at that point.
+  // Stops the operator, applies `change`, and runs another operator until it exits at `failpoint`.
   template <typename Change>
   void dieAt(const std::string& failpoint, const Change& change) {
     operator_.reset();
@@ -51,7 +51,7 @@ class CrashTableIt : public OperatorWorld {
     goOn();
     awaitReadyAnd("Progressing", "False/Idle");
   }
-  // Whatever members are asked meanwhile is answered.
+  // Waits for Ready and for another condition, and answers hook requests meanwhile.
   void awaitReadyAnd(const char* type, const char* value) {
     EXPECT_TRUE(waitFor(
         [&] {
@@ -62,7 +62,7 @@ class CrashTableIt : public OperatorWorld {
         << sightOf("db");
   }
 
-  // Whoever answers what members are asked by annotation says yes.
+  // Answers "done" to every hook request in a pod annotation.
   void answer() {
     if (!answering_) return;
     for (const auto& [name, pod] : pods("db")) {
@@ -157,14 +157,14 @@ TEST_F(CrashTableIt, AfterALeaveThePodIsDeleted) {
   EXPECT_THAT(removals(mark), IsEmpty());
   mark = auditMark(cluster_);
   finish();
-  // Who left goes, and is not made again.
+  // The member that has left is deleted and not recreated.
   EXPECT_THAT(removals(mark), ElementsAre("db-0-4", "db-0-3"));
   const auto after = uids("db");
   EXPECT_THAT(after, SizeIs(3));
   for (const auto& [name, uid] : after) EXPECT_EQ(before.at(name), uid) << name;
 }
 
-// Members join from their pods here: what may be missing is the note that they have.
+// The crash leaves a member that has joined, but whose pod lacks the annotation that records it.
 TEST_F(CrashTableIt, AfterAJoinTheMemberIsRecordedAsJoined) {
   formed({{"membership", kByAnnotation}});
   const auto before = uids("db");
@@ -180,7 +180,7 @@ TEST_F(CrashTableIt, AfterAJoinTheMemberIsRecordedAsJoined) {
   EXPECT_THAT(now, SizeIs(5));
   EXPECT_EQ(now.at("db-0-3")["metadata"]["uid"], pod["metadata"]["uid"]);
   EXPECT_EQ(annotation(now.at("db-0-3"), "stowage.dev/joined"), "true");
-  EXPECT_EQ(annotation(now.at("db-0-3"), "stowage.dev/request"), asked);  // nobody asked anew
+  EXPECT_EQ(annotation(now.at("db-0-3"), "stowage.dev/request"), asked);  // no new request was made
   EXPECT_THAT(removals(mark), IsEmpty());
   for (const auto& [name, uid] : before) EXPECT_EQ(uids("db").at(name), uid) << name;
 }
@@ -226,13 +226,13 @@ TEST_F(CrashTableIt, AfterASwitchoverRequestTheSameRequestIsRepeated) {
   setLabel("db-0-0", "stowage.dev/role", "follower");
   setLabel("db-0-1", "stowage.dev/role", "follower");
   setLabel("db-0-2", "stowage.dev/role", "leader");
-  // Its record, then the question.
+  // The first patch records the operation, and the second one requests the switchover.
   dieAt("after:patch/pods/db-0-2:2", [&] { update(); });
   const Json leader = pods("db").at("db-0-2");
   const std::string asked = annotation(leader, "stowage.dev/request");
   ASSERT_THAT(asked, ::testing::StartsWith("switchover "));
   goOn();
-  // The successor asks the same, and the leader stays as long as nobody else leads.
+  // The next operator repeats the same request, and keeps the leader until another member leads.
   EXPECT_TRUE(waitFor(
       [&] {
         return getGroup("db")["status"]["shards"][0].value("reason", "").find("switchover") !=
@@ -264,7 +264,7 @@ TEST_F(CrashTableIt, AfterAMemberWasRemovedItsClaimIsDeleted) {
 }
 
 TEST_F(CrashTableIt, AClaimThatTheSpecWantsAgainIsKept) {
-  makeVolumes(6);  // that of db-0-3 goes for good, before
+  makeVolumes(6);  // the claim of db-0-3 is deleted before the crash, so it needs a new volume
   Json spec = withClaims("Delete");
   spec["replicas"] = 5;
   formed(spec);
@@ -277,14 +277,14 @@ TEST_F(CrashTableIt, AClaimThatTheSpecWantsAgainIsKept) {
   EXPECT_THAT(pods("db"), SizeIs(5));
 }
 
-// The pods of the one that was there before are waited out, and are nobody's to take over.
-TEST_F(CrashTableIt, AGroupWasRecreatedWithItsName) {
+// The new group does not adopt the pods of the old one, but waits until they are deleted.
+TEST_F(CrashTableIt, AGroupRecreatedWithTheSameNameGetsNewPods) {
   formed(Json::object());
   const auto before = uids("db");
   const std::string old_uid = getGroup("db")["metadata"]["uid"];
   operator_.reset();
   ASSERT_EQ(cluster_.kubectl({"delete", "sfg", "db", "-n", ns_, "--wait=false"}).exit_code, 0);
-  // Somebody has lost patience with the finalizer.
+  // A user removes the finalizer instead of waiting for the operator.
   ASSERT_EQ(cluster_
                 .kubectl({"patch", "sfg", "db", "-n", ns_, "--type=merge", "-p",
                           R"({"metadata":{"finalizers":null}})"})

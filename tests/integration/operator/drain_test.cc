@@ -58,10 +58,10 @@ TEST_F(DrainIt, DrainsOfTwoNodesEvictOneMemberAfterAnother) {
     EXPECT_NE(nodeOf(pod), second) << pod;
   }
   EXPECT_EQ(uids("db").at("db-0-2"), before.at("db-0-2"));
-  EXPECT_THAT(removals(mark), IsEmpty());  // none of it was the operator's
+  EXPECT_THAT(removals(mark), IsEmpty());  // the operator removed no pod itself
 }
 
-// A drain and a rollout share one budget: between them they never take two.
+// A drain and a rollout share one budget, so together they never disrupt two members.
 TEST_F(DrainIt, ADrainDuringARolloutIsDelayed) {
   createGroup("db", Json::object());
   awaitRest("db");

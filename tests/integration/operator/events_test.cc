@@ -64,7 +64,7 @@ TEST_F(GroupEventsIt, AGroupIsDegradedByAnUnavailableMemberAndNotByAnUpdate) {
   changeGroup("db", imagePatch("example.test/db:2"));
   awaitRest("db");
   EXPECT_EQ(condition("db", "Degraded"), "False/AsWanted");
-  EXPECT_EQ(transitionOf("Degraded"), before);  // not for a moment
+  EXPECT_EQ(transitionOf("Degraded"), before);  // the condition never changed
   const std::string token = metricsToken(cluster_, ns_);
   EXPECT_EQ(operator_->metric("stowage_operation_duration_seconds_count{operation=\"update\","
                               "result=\"success\"}",
@@ -81,7 +81,7 @@ TEST_F(GroupEventsIt, AGroupIsDegradedByAnUnavailableMemberAndNotByAnUpdate) {
   changeGroup("db", {{"updateStrategy", {{"rollingUpdate", {{"progressDeadlineSeconds", 3}}}}}});
   awaitRest("db");
   setReady("db-0-1", false);
-  // Nothing happens when its time is over.
+  // No event marks the end of the grace period, so the operator must requeue the group itself.
   await("db", "Degraded", "True/AtQuorumFloor");
   const Json away = getGroup("db")["status"]["unhealthyReplicas"];
   ASSERT_THAT(away, SizeIs(1));
@@ -118,22 +118,22 @@ TEST_F(GroupEventsIt, ABudgetConflictAndALostQuorumAreReported) {
   setReady("db-0-0", true);
   setReady("db-0-1", true);
   EXPECT_THAT(awaitEvents("QuorumRegained"), SizeIs(1));
-  // As kubectl shows them.
+  // `kubectl describe` shows the events.
   const CommandResult described = cluster_.kubectl({"describe", "sfg", "db", "-n", ns_});
   EXPECT_THAT(described.output, HasSubstr("QuorumLost"));
 }
 
-// What `kubectl get` and `kubectl describe` say while something goes on.
+// Checks what `kubectl get` and `kubectl describe` show during an operation.
 TEST_F(GroupEventsIt, TheStatusShowsTheOperationAndItsObstacle) {
   createGroup("db", Json::object());
   awaitRest("db");
-  // Nobody can have the place of a fourth and fifth member.
+  // The quota allows a fourth member, but not a fifth.
   const Json quota = {{"apiVersion", "v1"},
                       {"kind", "ResourceQuota"},
                       {"metadata", {{"name", "few"}, {"namespace", ns_}}},
                       {"spec", {{"hard", {{"pods", "4"}}}}}};
   createAll(cluster_, {quota});
-  // As the quota controller would, which does not run here.
+  // The quota controller does not run here, so the test writes the status.
   ASSERT_EQ(cluster_
                 .kubectl({"patch", "resourcequota", "few", "-n", ns_, "--subresource=status",
                           "--type=merge", "-p",
@@ -143,7 +143,7 @@ TEST_F(GroupEventsIt, TheStatusShowsTheOperationAndItsObstacle) {
   changeGroup("db", {{"replicas", 5}});
   EXPECT_THAT(awaitEvents("FailedCreate"), Each(HasSubstr("exceeded quota")));
   await("db", "Progressing", "True/ScalingOut");
-  // On the way from three to five nobody may be missing.
+  // While the group grows from three to five members, no member may be evicted.
   EXPECT_EQ(getObject(cluster_, {"pdb", "db-0", "-n", ns_})["spec"]["minAvailable"], 4);
   ASSERT_EQ(cluster_.kubectl({"delete", "resourcequota", "few", "-n", ns_}).exit_code, 0);
   awaitRest("db");

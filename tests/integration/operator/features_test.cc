@@ -26,7 +26,7 @@ class FeaturesIt : public OperatorWorld {
   std::string imageOf(const std::string& pod) {
     return pods("db").at(pod)["spec"]["containers"][0]["image"];
   }
-  // Of how many shards members were away or not ready in one moment, at most.
+  // Returns the largest number of shards that had a missing or unready member at the same time.
   static std::size_t mostShardsAtOnce(const std::vector<Change>& history) {
     std::map<std::string, std::set<std::string>> missing;  // members by shard
     std::size_t most = 0;
@@ -65,7 +65,8 @@ TEST_F(FeaturesIt, ShardsAreAddedUpdatedTwoAtATimeAndRemovedOnlyIfAllowed) {
   next["updateStrategy"] = {{"rollingUpdate", {{"maxUnavailableShards", "50%"}}}};
   const std::size_t mark = auditMark(cluster_);
   GroupWatcher watcher(*api_, ns_);
-  // Else the first shard's pod may be back before the operator gets to the second shard.
+  // Finalizers hold the old pods. Otherwise the first shard's pod could be back before the operator
+  // reaches the second shard.
   const auto setFinalizers = [&](const Json& finalizers) {
     for (const auto& [name, pod] : pods("db")) {
       const auto patched =
@@ -108,7 +109,7 @@ TEST_F(FeaturesIt, AFailedRolloutIsRolledBackWithOnFailureRollback) {
   await("db", "Available", "True/QuorumHeld");
   EXPECT_EQ(uids("db").at("db-0-0"), before.at("db-0-0"));
   EXPECT_EQ(uids("db").at("db-0-1"), before.at("db-0-1"));
-  // Another try.
+  // A fixed template starts a new rollout.
   Json good = imagePatch("example.test/db:3");
   good["template"]["spec"]["nodeSelector"] = nullptr;
   changeGroup("db", good);
@@ -141,7 +142,7 @@ TEST_F(FeaturesIt, AGroupReturnsToRevisionsWithShellCharacters) {
   leaveAndReturn([] {});
   EXPECT_EQ(get(path).value()["metadata"]["uid"], stored["metadata"]["uid"]);
 
-  // As earlier operators have stored it: without escapes.
+  // Store the revision without escapes, as older operators did.
   for (const char* field : {"uid", "resourceVersion", "managedFields"})
     stored["metadata"].erase(field);
   leaveAndReturn([&] {
@@ -176,7 +177,7 @@ TEST_F(FeaturesIt, LearnersCountInTheBudgetAndNotInTheQuorum) {
   setReady("db-0-0", false);
   setReady("db-0-1", false);
   await("db", "Available", "False/QuorumLost");
-  // Three are available, and one of them votes.
+  // Three members are available, but only one of them is a voter.
   const std::string headroom = "stowage_shard_headroom_min{group=\"db\",namespace=\"" + ns_ + "\"}";
   EXPECT_EQ(operator_->metric(headroom, metricsToken(cluster_, ns_)), -1);
   setReady("db-0-0", true);
@@ -184,7 +185,7 @@ TEST_F(FeaturesIt, LearnersCountInTheBudgetAndNotInTheQuorum) {
   awaitRest("db");
 }
 
-TEST_F(FeaturesIt, ScaleInFollowsOrdinalsAndAnUnreadyPodIsRecreated) {
+TEST_F(FeaturesIt, OrdinalDescendingIgnoresRolesAndAnUnreadyPodIsRecreated) {
   Json spec = {{"recovery", {{"memberReadyTimeoutSeconds", 2}}}};
   spec["updateStrategy"]["rollingUpdate"] = {{"order", "OrdinalDescending"},
                                              {"podUpdatePolicy", "Recreate"}};
@@ -206,8 +207,8 @@ TEST_F(FeaturesIt, ScaleInFollowsOrdinalsAndAnUnreadyPodIsRecreated) {
   awaitRest("db");
 }
 
-// Where Stowage's own scheduler is not installed.
-TEST_F(FeaturesIt, MembersGetTheSchedulerOfTheOption) {
+// The flag is for clusters without Stowage's scheduler.
+TEST_F(FeaturesIt, NewMembersUseTheSchedulerNameFlag) {
   createGroup("db", Json::object());
   awaitRest("db");
   const auto before = uids("db");
@@ -221,7 +222,8 @@ TEST_F(FeaturesIt, MembersGetTheSchedulerOfTheOption) {
   for (const auto& [name, uid] : before) EXPECT_EQ(now.at(name)["metadata"]["uid"], uid) << name;
 }
 
-// No finalizer, no order, and claims that go with their group.
+// With terminationOrder Unordered, the group has no finalizer, and the garbage collector deletes
+// its pods and claims.
 TEST_F(FeaturesIt, WithWhenDeletedDeleteClaimsAreDeletedWithTheGroup) {
   const Json claim = {{"name", "data"},
                       {"spec",
@@ -231,7 +233,7 @@ TEST_F(FeaturesIt, WithWhenDeletedDeleteClaimsAreDeletedWithTheGroup) {
   createGroup("db", {{"terminationOrder", "Unordered"},
                      {"volumeClaimTemplates", Json::array({claim})},
                      {"persistentVolumeClaimRetentionPolicy", {{"whenDeleted", "Delete"}}}});
-  // There are no volumes for them; their pods wait.
+  // The claims have no volumes, so the pods stay pending.
   EXPECT_TRUE(waitFor([&] { return pods("db").size() == 3; }, kPatience));
   EXPECT_THAT(namesOf("persistentvolumeclaims", "db"), SizeIs(3));
   EXPECT_FALSE(getGroup("db")["metadata"].contains("finalizers"));

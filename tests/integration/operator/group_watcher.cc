@@ -26,7 +26,7 @@ GroupWatcher::~GroupWatcher() { stop(); }
 
 std::vector<Change> GroupWatcher::stop() {
   for (std::jthread& thread : threads_) thread.request_stop();
-  threads_.clear();  // joins
+  threads_.clear();  // joins the threads
   std::stable_sort(changes_.begin(), changes_.end(),
                    [](const Change& a, const Change& b) { return a.version < b.version; });
   return std::exchange(changes_, {});
@@ -65,7 +65,8 @@ bool GroupWatcher::take(const std::string& resource, std::string_view line, std:
   version = event["object"]["metadata"]["resourceVersion"];
   const std::scoped_lock lock(mutex_);
   Change change;
-  // What is told anew after a gap comes after it, however old it is.
+  // Objects that are listed again after a gap must sort after the gap, however old their versions
+  // are.
   change.version = std::max<std::int64_t>(std::stoll(version), gaps_[resource]);
   newest_ = std::max(newest_, change.version);
   change.kind = type == "DELETED" ? Change::Kind::kGone : Change::Kind::kPut;

@@ -1,6 +1,6 @@
-// GroupWatcher: records the changes to pods, claims, groups, budgets and revisions of a namespace
-// for HistoryJudge, from its construction to stop(), also across outages of the API server. Each
-// resource has a thread of its own. Not thread safe itself. Ownership: api outlives it.
+// GroupWatcher records the changes to a namespace's pods, claims, groups, budgets and revisions for
+// HistoryJudge. It watches from its construction until stop(), including across outages of the API
+// server, with one thread per resource. Not thread safe. `api` must outlive it.
 #pragma once
 
 #include <cstdint>
@@ -24,14 +24,15 @@ class GroupWatcher {
   GroupWatcher(const GroupWatcher&) = delete;
   GroupWatcher& operator=(const GroupWatcher&) = delete;
 
-  // The object with that uid was deleted, is terminating, or has not returned after a gap.
+  // Returns true if the object was deleted, is terminating, or was not listed again after an
+  // interrupted watch.
   [[nodiscard]] bool sawGo(const std::string& uid);
   // Ends the watches. Returns the changes in the order of the API server.
   std::vector<Change> stop();
 
  private:
   void watch(const k8sclient::ResourceType& type, const std::stop_token& stop);
-  // False: the watch cannot continue from its last version.
+  // Records one watch event. Returns false if the watch cannot continue from its last version.
   bool take(const std::string& resource, std::string_view line, std::string& version);
   void lost(const std::string& resource, std::string& version);
 
@@ -39,10 +40,10 @@ class GroupWatcher {
   const std::string ns_;
   std::mutex mutex_;  // guards what follows
   std::vector<Change> changes_;
-  std::set<std::string> going_;               // uids
+  std::set<std::string> going_;               // uids of deleted or terminating objects
   std::map<std::string, std::string> seen_;   // resources by uid
   std::set<std::string> missing_;             // uids that were seen before a gap, and not since
-  std::int64_t newest_ = 0;                   // version
+  std::int64_t newest_ = 0;                   // the highest resource version seen
   std::map<std::string, std::int64_t> gaps_;  // by resource: the version of the list after a gap
   std::vector<std::jthread> threads_;
 };

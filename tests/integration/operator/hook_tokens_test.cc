@@ -63,7 +63,7 @@ TEST_F(HookTokensIt, TokensAreValidOnlyForAgentsOfTheirNamespace) {
   EXPECT_EQ(here.value("authenticated", false), true) << here;
   EXPECT_EQ(here["user"]["username"], "system:serviceaccount:stowage-system:stowage-operator");
   EXPECT_FALSE(review(token, "stowage-hooks.other").value("authenticated", false));
-  // The API server itself does not take it: who catches it is nobody there.
+  // The API server rejects the token, so a stolen one grants no access to the cluster.
   EXPECT_FALSE(review(token, "").value("authenticated", false));
   EXPECT_TRUE(waitFor(
       [this] { return getGroup("db")["status"]["shards"][0].value("leader", "") == "db-0-0"; },
@@ -71,7 +71,8 @@ TEST_F(HookTokensIt, TokensAreValidOnlyForAgentsOfTheirNamespace) {
       << getGroup("db")["status"];
 }
 
-// The operator of these tests has a client certificate: it says what to do, and asks nobody.
+// The operator of these tests uses a client certificate, so it logs which flag to set and calls no
+// agent.
 TEST_F(HookTokensIt, WithoutAServiceAccountNoAgentIsCalled) {
   createGroup("db", {{"roleProbe", {{"source", "HTTP"}, {"http", {{"port", agent_.port()}}}}}});
   await("db", "Available", "True/QuorumHeld");
@@ -85,7 +86,7 @@ TEST_F(HookTokensIt, WithoutAServiceAccountNoAgentIsCalled) {
   EXPECT_EQ(shown(), "");
 }
 
-// Found by reading: nothing ended calls that were under way.
+// The shutdown must cancel hook calls that are in progress.
 TEST_F(HookTokensIt, ASilentAgentDoesNotDelayTheShutdown) {
   operator_.reset();
   operator_ = startOperator({"--hook-service-account=stowage-system:stowage-operator"});
@@ -99,7 +100,7 @@ TEST_F(HookTokensIt, ASilentAgentDoesNotDelayTheShutdown) {
   ASSERT_TRUE(agent_.waitForRequests(1, kPatience));
   operator_->process().signal(SIGTERM);
   EXPECT_EQ(operator_->process().waitExit(8s), 0);
-  operator_ = startOperator();  // to let the group go
+  operator_ = startOperator();  // needed to remove the group's finalizer
 }
 
 }  // namespace

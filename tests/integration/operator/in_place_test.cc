@@ -28,7 +28,8 @@ class GroupInPlaceIt : public OperatorWorld {
     return patch;
   }
   Json status(const std::string& pod) { return pods("db")[pod]["status"]["containerStatuses"][0]; }
-  // Pods that the operator wrote to by that verb or subresource since `mark`, in order, once each.
+  // Returns the pods whose `subresource` the operator has patched since `mark`, in order, without
+  // consecutive repeats.
   std::vector<std::string> changed(std::size_t mark, const std::string& subresource) {
     std::vector<std::string> names;
     for (const PodWrite& write : podWrites(cluster_, "stowage-operator", ns_, mark)) {
@@ -54,7 +55,7 @@ class GroupInPlaceIt : public OperatorWorld {
   std::string reason() { return getGroup("db")["status"]["shards"][0].value("reason", ""); }
 };
 
-TEST_F(GroupInPlaceIt, ImagesChangeInRunningPodsOneAfterAnotherAndTheLeadersLast) {
+TEST_F(GroupInPlaceIt, ImagesChangeInOneRunningPodAtATimeWithTheLeaderLast) {
   create();
   setLabel("db-0-2", "stowage.dev/role", "leader");
   setLabel("db-0-1", "stowage.dev/role", "follower");
@@ -73,7 +74,7 @@ TEST_F(GroupInPlaceIt, ImagesChangeInRunningPodsOneAfterAnotherAndTheLeadersLast
   }
 }
 
-// From the record to the end of the restart nobody else gets another member away.
+// No other member can be evicted from the start of the operation until the restart has finished.
 TEST_F(GroupInPlaceIt, EvictionsAreRefusedWhileAMemberIsRestarted) {
   create();
   annotate("db-0-2", "example.test/restart=lasts");
@@ -149,7 +150,7 @@ TEST_F(GroupInPlaceIt, ADeferredResizeIsReported) {
   EXPECT_THAT(removals(mark), IsEmpty());
 }
 
-// A pod of class BestEffort cannot get requests: the API server says so, and a new pod has them.
+// A running BestEffort pod cannot get resource requests, so it must be recreated.
 TEST_F(GroupInPlaceIt, ChangesThatAreImpossibleInPlaceRecreateThePods) {
   create();
   const std::size_t mark = auditMark(cluster_);

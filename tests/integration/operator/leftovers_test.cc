@@ -23,7 +23,7 @@ class GroupLeftoversIt : public OperatorWorld {
     (void)cluster_.kubectl({"delete", "node", host(), "--ignore-not-found"});
   }
   std::string host() { return ns_ + "-host"; }
-  // A volume that is In or NotIn host().
+  // Creates a volume whose node affinity has the operator `relation` (In or NotIn) for host().
   void makeVolume(const std::string& suffix, const std::string& relation) {
     const std::string name = ns_ + "-" + suffix;
     Json volume = {{"apiVersion", "v1"},
@@ -99,7 +99,7 @@ TEST_F(GroupLeftoversIt, AVolumeOnADeletedNodeIsReplaced) {
   lost_volumes_.insert(before);
   makeVolume("c", "NotIn");
   ASSERT_EQ(cluster_.kubectl({"delete", "node", host()}).exit_code, 0);
-  // As the pod garbage collector does, later.
+  // The pod garbage collector would do this, but later.
   (void)cluster_.kubectl(
       {"delete", "pod", pod, "-n", ns_, "--force", "--grace-period=0", "--ignore-not-found"});
   EXPECT_TRUE(waitFor(

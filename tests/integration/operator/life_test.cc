@@ -80,7 +80,8 @@ TEST_F(GroupLifeIt, AGroupCreatesItsObjects) {
                    .output.find("created pod db-1-2") != std::string::npos;
       },
       10s));
-  // quorumSafe is preferred by default, and there is room: no zone holds two of three.
+  // quorumSafe is Preferred by default and all zones have capacity, so no zone holds two members of
+  // a shard.
   std::map<std::string, int> zones;
   for (const auto& [name, pod] : pods("db")) {
     const std::string node = pod["spec"]["nodeName"];
@@ -99,7 +100,7 @@ TEST_F(GroupLifeIt, WithoutChangesNothingIsWrittenNotEvenAfterARestart) {
   const std::size_t mark = auditMark(cluster_);
   operator_ = startOperator({"--leader-elect=false", "--resync-period-seconds=1"});
   ASSERT_TRUE(operator_->waitReady());
-  // It has looked at the group, again and again.
+  // Wait until the operator has reconciled the group several times.
   EXPECT_TRUE(waitFor(
       [&] {
         return operator_
@@ -111,11 +112,11 @@ TEST_F(GroupLifeIt, WithoutChangesNothingIsWrittenNotEvenAfterARestart) {
       30s));
   EXPECT_THAT(operatorWrites(mark), IsEmpty());
   EXPECT_EQ(uids("db"), before);
-  // What it was started with.
+  // The operator reports its flags and status to authenticated clients.
   EXPECT_EQ(operator_->get("/flagz").status, 401);
   EXPECT_THAT(operator_->get("/flagz", token).body, HasSubstr("\nresync-period-seconds=1\n"));
   EXPECT_THAT(operator_->get("/statusz", token).body, HasSubstr("stowage-operator statusz"));
-  // What is served is documented.
+  // Every exported metric is documented.
   std::ifstream file(sourcePath("docs/reference/metrics.md"));
   const std::string docs{std::istreambuf_iterator<char>(file), {}};
   std::istringstream lines(operator_->get("/metrics", token).body);
@@ -174,7 +175,7 @@ TEST_F(GroupLifeIt, AMovedMemberIsReplacedBeforeItLeaves) {
   EXPECT_THAT(removals(mark), ElementsAre("db-0-1"));
 }
 
-TEST_F(GroupLifeIt, AGroupHibernatesAndReturns) {
+TEST_F(GroupLifeIt, AGroupHibernatesAndResumes) {
   createGroup("db", Json::object());
   await("db", "Ready", "True/AllReady");
   setLabel("db-0-1", "stowage.dev/role", "leader");
@@ -197,7 +198,7 @@ TEST_F(GroupLifeIt, APausedGroupIsNotChanged) {
   deleteByUid(cluster_, ns_, "pod", {"db-0-1"});
   await("db", "Ready", "False/Paused");
   for (const std::string& write : operatorWrites(mark))
-    EXPECT_EQ(write, "update statefulgroups db");  // its status
+    EXPECT_EQ(write, "update statefulgroups db");  // only the status is written
   changeGroup("db", {{"managementPolicy", "Managed"}});
   await("db", "Ready", "True/AllReady");
   EXPECT_THAT(pods("db"), SizeIs(3));
@@ -212,7 +213,7 @@ TEST_F(GroupLifeIt, ADeletedGroupLeavesNothingUnlessItsPodsAreOrphaned) {
           .exit_code,
       0);
   EXPECT_EQ(uids("db"), before);
-  // The same once more takes all of it over, and restarts nobody.
+  // A new group of the same name adopts all objects and restarts no pod.
   createGroup("db", {{"services", kService}});
   awaitRest("db");
   EXPECT_EQ(uids("db"), before);
@@ -244,7 +245,7 @@ TEST_F(GroupLifeIt, ManualChangesToServicesAndBudgetsAreReverted) {
   deleteByUid(cluster_, ns_, "service", {"db-0-peers"});
   EXPECT_TRUE(waitFor(
       [&] { return getObject(cluster_, {"service", "db-0-peers", "-n", ns_}).is_object(); }, 30s));
-  // A budget of somebody's own makes every eviction fail: that is told.
+  // A second budget for the same pods makes every eviction fail, so the group reports a conflict.
   const Json budget = {
       {"apiVersion", "policy/v1"},
       {"kind", "PodDisruptionBudget"},
@@ -257,7 +258,7 @@ TEST_F(GroupLifeIt, ManualChangesToServicesAndBudgetsAreReverted) {
   await("db", "BudgetsSynced", "True/Synced");
 }
 
-// One that is nobody's, and one that another controller has.
+// One pod has no owner, and the other belongs to another controller.
 TEST_F(GroupLifeIt, APodOfAnotherOwnerIsNotTouched) {
   createAll(cluster_, {{{"apiVersion", "v1"},
                         {"kind", "ConfigMap"},
@@ -313,7 +314,7 @@ TEST_F(GroupLifeIt, AnOfflineReplicaIsTheOneThatIsRemoved) {
   EXPECT_THAT(namesOf("pods", "db"), ElementsAre("db-0-0", "db-0-2", "db-0-3", "db-0-4"));
 }
 
-// The leader goes last, whatever its ordinal.
+// The leader stops last, whatever its ordinal.
 TEST_F(GroupLifeIt, ADeletedGroupStopsInOrderAndTheLastPolicyDecidesAboutClaims) {
   makeVolumes(3);
   Json spec = claims("Retain");

@@ -1,5 +1,5 @@
-// An operator that meets revisions and pods of an older operator, on a real API server: no pod is
-// restarted.
+// Tests that the operator restarts no pod when it finds the revisions and pods of an older
+// operator, on a real API server.
 #include <gmock/gmock.h>
 
 #include <fstream>
@@ -16,8 +16,9 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 using ::testing::SizeIs;
 
-// The first operator's words, as it stored and named them: a present one that finds others for the
-// same spec makes another revision, and pods for it. Never to be changed (docs/decisions/0011).
+// The name and data of a revision as the first operator version stored them. An operator that
+// computed others for the same spec would create a new revision and restart all pods. Never change
+// these (docs/decisions/0011).
 constexpr const char* kRevision = "db-95f7vflxf5";
 constexpr const char* kData =
     R"({"renderVersion":1,"template":{"spec":{"containers":[{"image":"x:1","name":"main"}]}},)"
@@ -32,7 +33,8 @@ void replaceAll(std::string& text, const std::string& from, const std::string& t
 
 class OlderOperatorIt : public OperatorWorld {
  protected:
-  // An object of the first operator's, for the group that is there now.
+  // Reads an object of the first operator version from a golden file, and adapts it to the current
+  // group.
   Json written(const std::string& file, std::vector<std::pair<std::string, std::string>> changes) {
     std::ifstream stored(sourcePath("tests/golden/statefulgroup/") + file);
     std::string text = Json::parse(stored).dump();
@@ -47,7 +49,7 @@ class OlderOperatorIt : public OperatorWorld {
     object["revision"] = 1;
     return object;
   }
-  // The file has that of the last member of the second shard.
+  // The golden file holds the pod db-1-2, so its shard and ordinal are replaced.
   Json pod(int shard, int ordinal) {
     const std::string of_shard = std::to_string(shard);
     const std::string of_ordinal = std::to_string(ordinal);
@@ -85,7 +87,7 @@ TEST_F(OlderOperatorIt, PodsOfAnOlderOperatorAreNotRestarted) {
   ASSERT_TRUE(operator_->waitReady());
   awaitRest("db");
   EXPECT_EQ(uids("db"), before);
-  // Not even a label is put right, and no pod of another revision is tried.
+  // The operator did not even correct a label, or try to create a pod of another revision.
   EXPECT_THAT(operatorWrites(mark),
               Each(AllOf(Not(HasSubstr(" pods ")), Not(HasSubstr(" controllerrevisions ")))));
   EXPECT_EQ(getGroup("db")["status"]["currentRevision"], kRevision);

@@ -64,7 +64,8 @@ OperatorProcess::OperatorProcess(ControlPlane& cluster, const std::vector<std::s
 
 void OperatorWorld::SetUpTestSuite() {
   ControlPlane& cluster = ControlPlane::instance();
-  // The garbage collector looks for new kinds of owners every 30 s only.
+  // Install the CustomResourceDefinition before the controllers start, because the garbage
+  // collector discovers new kinds only every 30 s.
   GroupApi::SetUpTestSuite();
   cluster.startControllers(kControllers);
   std::vector<Json> nodes;
@@ -96,7 +97,7 @@ void OperatorWorld::SetUp() {
 
 void OperatorWorld::TearDown() {
   EXPECT_THAT(refusedRequests(cluster_, kUser, begin_), ::testing::IsEmpty());
-  // Groups go with their finalizers' owner at hand.
+  // Delete the groups while the operator still runs, because it must remove their finalizers.
   (void)cluster_.kubectl({"delete", "sfg", "--all", "-n", ns_, "--timeout=60s"});
   judgeHistory();
 }
@@ -108,7 +109,7 @@ void OperatorWorld::judgeHistory() {
     EXPECT_TRUE(waitFor([&] { return watcher_->sawGo(uid); }, 20s)) << uid << " was not seen to go";
   for (const Change& change : watcher_->stop()) judge.see(change);
   expectNoneBroken(judge.violations(), ns_);
-  // Else drains would no longer be judged.
+  // If the judge missed evictions that the audit log shows, it would silently stop checking drains.
   EXPECT_THAT(judge.evicted(), ::testing::IsSupersetOf(drained()));
 }
 
@@ -143,7 +144,7 @@ OperatorActions OperatorWorld::operatorActions() {
     if (!evicted && event.value("verb", "") != "delete") continue;
     const Json options = evicted ? request.value("deleteOptions", Json::object()) : request;
     actions.removed.insert(options.value("/preconditions/uid"_json_pointer, "without a uid"));
-    // Invariant I6.
+    // Invariant I6: the operator never force-deletes a pod.
     EXPECT_NE(options.value("gracePeriodSeconds", -1), 0) << "by force: " << object.dump();
   }
   return actions;
@@ -159,7 +160,7 @@ void OperatorWorld::createGroup(const std::string& name, const Json& spec_patch)
   Json spec = imagePatch("example.test/db:1");
   spec["template"]["spec"]["terminationGracePeriodSeconds"] = 0;
   spec["template"]["spec"]["automountServiceAccountToken"] = false;
-  // Unless a test is about what is done in place.
+  // Pods are recreated on updates, unless the test asks for in-place updates.
   if (spec_patch.value("/updateStrategy/type"_json_pointer, "") != "OnDelete")
     spec["updateStrategy"] = {{"rollingUpdate", {{"podUpdatePolicy", "Recreate"}}}};
   spec.merge_patch(spec_patch);

@@ -17,9 +17,9 @@
 
 namespace stowage::testing {
 
-// The longest wait for anything that takes moments. Less than the two minutes for which the
-// disruption controller counts a recreated pod as evicted if it was created too early: the operator
-// must prevent that (docs/decisions/0012).
+// The timeout for anything that normally takes moments. If a pod is recreated too early, the
+// disruption controller counts it as evicted for two minutes. The operator must prevent that
+// (docs/decisions/0012), so this timeout is shorter.
 inline constexpr std::chrono::seconds kPatience{90};
 
 class OperatorProcess final : public ServerProcess {
@@ -44,7 +44,8 @@ class OperatorWorld : public GroupApi {
   void createGroup(const std::string& name, const Json& spec_patch);
   void changeGroup(const std::string& name, const Json& spec_patch);
   Json getGroup(const std::string& name);
-  // "True/AllReady", of the group's present generation; else "".
+  // Returns the status and reason, such as "True/AllReady", or "" if the status is not of the
+  // group's current generation.
   std::string condition(const std::string& group, const std::string& type);
   // Waits for a condition of the present generation; fails the test with the status when it does
   // not come.
@@ -56,16 +57,16 @@ class OperatorWorld : public GroupApi {
   // Waits until the status is current and the operator has nothing left to do.
   void awaitRest(const std::string& group);
 
-  // By name.
+  // These return the group's pods and their uids, by pod name.
   std::map<std::string, Json> pods(const std::string& group);
   std::map<std::string, std::string> uids(const std::string& group);
-  // Without those that are terminating.
+  // Counts the ready pods that are not terminating.
   int readyPods(const std::string& group);
   std::vector<std::string> namesOf(const std::string& plural, const std::string& group);
-  // As a kubelet would report it.
+  // Sets the pod's Ready condition, as a kubelet would.
   void setReady(const std::string& pod, bool ready);
   void setLabel(const std::string& pod, const std::string& key, const std::string& value);
-  // As kubectl drain does.
+  // Evicts the pod, as `kubectl drain` does.
   CommandResult evict(const std::string& pod);
   std::vector<std::string> eventsOf(const std::string& group, const std::string& reason);
 
@@ -85,14 +86,14 @@ class OperatorWorld : public GroupApi {
   std::set<std::string> lost_volumes_;  // uids of claims whose volumes the test has destroyed
 
  private:
-  // From the audit log.
+  // Reads the operator's deletions and pod changes from the audit log.
   OperatorActions operatorActions();
   // Pods that other clients have evicted.
   std::set<std::string> drained();
   void judgeHistory();
 
-  std::size_t start_ = 0;  // in the audit log
-  std::size_t begin_ = 0;  // since when refusals count
+  std::size_t start_ = 0;  // the audit log position at the start of the test
+  std::size_t begin_ = 0;  // the audit log position from which refused requests fail the test
   std::unique_ptr<GroupWatcher> watcher_;
 };
 

@@ -18,8 +18,8 @@ using ::testing::StartsWith;
 
 constexpr const char* kHome = "example.test/home";
 constexpr const char* kCell = "example.test/cell";
-// The pod garbage collector looks every 20 s, and gives a node that it misses 40 s to come back.
-// Source: kube-controller-manager 1.36, pkg/controller/podgc.
+// The pod garbage collector runs every 20 s, and gives a missing node 40 s to come back. Source:
+// kube-controller-manager 1.36, pkg/controller/podgc.
 constexpr std::chrono::seconds kCollected{150};
 
 class OwnNodesIt : public OperatorWorld {
@@ -29,7 +29,8 @@ class OwnNodesIt : public OperatorWorld {
     for (const std::string& node : nodes_)
       (void)cluster_.kubectl({"delete", "node", node, "--ignore-not-found"});
   }
-  // For nobody but pods that ask for them and bear their taint. Every other is of the same cell.
+  // Adds tainted nodes that only the pods of atHome() can use. The nodes alternate between two
+  // cells.
   void addNodes(int count) {
     std::vector<Json> nodes;
     for (int i = 0; i < count; ++i) {
@@ -89,7 +90,8 @@ TEST_F(OwnNodesIt, OverridesChangeThePodsOfTheirShardOnly) {
   }
 }
 
-// There are two cells: the third group waits until one is free, also though it would share.
+// There are only two cells, so the third group waits until one is free, although it does not ask
+// for exclusivity itself.
 TEST_F(OwnNodesIt, AnExclusiveDomainHasPodsOfOneGroup) {
   addNodes(6);
   Json modest;
@@ -122,7 +124,7 @@ TEST_F(OwnNodesIt, AnExclusiveDomainHasPodsOfOneGroup) {
   EXPECT_EQ(cellsOf("third"), free);
 }
 
-// Nobody deletes its pod by hand: Kubernetes ends it, and the operator only makes the member anew.
+// Kubernetes ends the pod without manual steps, and the operator only recreates the member.
 TEST_F(OwnNodesIt, AMemberOfADeletedNodeIsRecreatedElsewhere) {
   addNodes(4);
   Json spec;
@@ -147,7 +149,8 @@ TEST_F(OwnNodesIt, AMemberOfADeletedNodeIsRecreatedElsewhere) {
   EXPECT_THAT(
       podWrites(cluster_, "system:serviceaccount:kube-system:pod-garbage-collector", ns_, mark),
       Not(IsEmpty()));
-  // Once the collector has marked the pod as failed either of them may delete it.
+  // Once the garbage collector has marked the pod as failed, either it or the operator may delete
+  // the pod.
   EXPECT_THAT(removals(mark), Each(Eq("db-0-1")));
   for (const char* pod : {"db-0-0", "db-0-2"})
     EXPECT_EQ(before.at(pod)["metadata"]["uid"], uids("db").at(pod)) << pod;

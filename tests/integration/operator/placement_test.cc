@@ -23,7 +23,7 @@ class MemberPlacementIt : public OperatorWorld {
     for (const auto& [name, pod] : pods(group)) nodes.insert(pod["spec"].value("nodeName", ""));
     return nodes;
   }
-  // Nodes of four cores for nobody but whoever selects them.
+  // Adds nodes with four cores, which pods select with onSmallNodes().
   void addSmallNodes(int count) {
     std::vector<Json> nodes;
     for (int i = 0; i < count; ++i) {
@@ -65,8 +65,8 @@ TEST_F(MemberPlacementIt, ByDefaultShardsDoNotShareNodes) {
   EXPECT_THAT(nodesOf("db"), SizeIs(6));
 }
 
-// strimzi/proposals#236, kubernetes#49906: others wait for room on each node of the group's, and
-// get none while a member of it is only away to be updated.
+// Other pods are waiting for capacity on each of the group's nodes. They must not get it while a
+// member is being recreated for an update (strimzi/proposals#236, kubernetes#49906).
 TEST_F(MemberPlacementIt, AnUpdatedMemberReturnsToItsNode) {
   addSmallNodes(3);
   Json spec = imagePatch("example.test/db:1");
@@ -100,7 +100,7 @@ TEST_F(MemberPlacementIt, AnUpdatedMemberReturnsToItsNode) {
     const Json rival = getObject(cluster_, {"pod", "rival-" + std::to_string(i), "-n", ns_});
     EXPECT_EQ(rival["spec"].value("nodeName", ""), "");
   }
-  // Members that leave for good make room at once.
+  // Members that are removed permanently free their capacity at once.
   changeGroup("db", {{"replicas", 1}});
   for (int i = 0; i < 3; ++i) {
     EXPECT_TRUE(waitFor(

@@ -13,7 +13,7 @@ using ::testing::IsEmpty;
 class PoliciesIt : public OperatorWorld {
  protected:
   std::string reason() { return getGroup("db")["status"]["shards"][0].value("reason", ""); }
-  // With the status that the quota controller would write, which does not run here.
+  // Creates a quota and writes its status, because the quota controller does not run here.
   void setQuota(const char* name, const char* resource, const char* hard, const char* used) {
     createAll(cluster_, {{{"apiVersion", "v1"},
                           {"kind", "ResourceQuota"},
@@ -43,7 +43,8 @@ TEST_F(PoliciesIt, WithInPlaceOnlyAChangeThatNeedsANewPodWaits) {
   EXPECT_THAT(removals(mark), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
 }
 
-// Two of three do not serve: the budget protects them, or only who does.
+// Two of three pods are unready. By default the budget protects them too, and with AlwaysAllow only
+// the ready one.
 TEST_F(PoliciesIt, WithAlwaysAllowUnreadyPodsCanBeEvicted) {
   createGroup("db", Json::object());
   awaitRest("db");
@@ -81,7 +82,8 @@ TEST_F(PoliciesIt, RolesAreUpdatedInTheOrderOfTheSpec) {
   EXPECT_THAT(removals(mark), ElementsAre("db-0-1", "db-0-2", "db-0-0"));
 }
 
-// Policies judge the whole pod with every write, also one that is older than they are.
+// An admission policy validates the whole pod on every write, even if the pod is older than the
+// policy.
 TEST_F(PoliciesIt, AnUpdateAddsTheLabelThatANewerPolicyRequires) {
   createGroup("db", Json::object());
   awaitRest("db");
@@ -123,7 +125,7 @@ TEST_F(PoliciesIt, AnUpdateAddsTheLabelThatANewerPolicyRequires) {
     EXPECT_EQ(cluster_.kubectl({"delete", kind, name}).exit_code, 0);
 }
 
-// The successor would be refused as well: nobody is evicted for it.
+// The quota would also reject a new pod, so the operator evicts no member.
 TEST_F(PoliciesIt, AMemberWhoseResizeExceedsTheQuotaKeepsItsPod) {
   const auto withCpu = [](const char* cpu) {
     Json patch = imagePatch("example.test/db:1");
@@ -145,8 +147,8 @@ TEST_F(PoliciesIt, AMemberWhoseResizeExceedsTheQuotaKeepsItsPod) {
   EXPECT_EQ(uids("db"), before);
 }
 
-// Both quotas refuse a fourth pod, and the API server names either of them.
-TEST_F(PoliciesIt, AMemberIsRecreatedOnlyIfAllQuotasTakeItsNextPod) {
+// All quotas refuse a fourth pod, and the API server's error names only one of them.
+TEST_F(PoliciesIt, AMemberIsRecreatedOnlyIfAllQuotasAllowItsNextPod) {
   const auto withCpu = [](const char* cpu) {
     Json patch = imagePatch("example.test/db:1");
     patch["template"]["spec"]["containers"][0]["resources"] = {{"requests", {{"cpu", cpu}}}};
@@ -163,7 +165,7 @@ TEST_F(PoliciesIt, AMemberIsRecreatedOnlyIfAllQuotasTakeItsNextPod) {
       waitFor([&] { return reason().find("exceeded quota: cpu") != std::string::npos; }, kPatience))
       << sightOf("db");
   EXPECT_EQ(uids("db"), before);
-  // The next pod fits instead of the old one, though not beside it.
+  // The new pod fits the quotas in place of the old one, though not in addition to it.
   ASSERT_EQ(cluster_.kubectl({"delete", "resourcequota", "cpu", "-n", ns_}).exit_code, 0);
   changeGroup("db", withCpu("150m"));
   EXPECT_TRUE(waitFor([&] { return uids("db") != before; }, kPatience)) << sightOf("db");

@@ -36,7 +36,7 @@ class RecreationIt : public VolumeWorld {
         << part << "\n"
         << sightOf("db");
   }
-  // No pod may be created in the namespace.
+  // Installs a policy that rejects every new pod in the namespace.
   void refusePods() {
     const Json rules = Json::array({{{"apiGroups", {""}},
                                      {"apiVersions", {"v1"}},
@@ -69,7 +69,7 @@ class RecreationIt : public VolumeWorld {
   }
 };
 
-// kubernetes#89910: each restart of a StatefulSet empties a volume then.
+// In kubernetes#89910, each pod restart of a StatefulSet loses the data of such a claim.
 TEST_F(RecreationIt, AnUpdateWaitsForClaimsThatAreBeingDeleted) {
   makeVolumes(4);
   createGroup("db", withVolume("1Gi", "slow"));
@@ -82,7 +82,7 @@ TEST_F(RecreationIt, AnUpdateWaitsForClaimsThatAreBeingDeleted) {
   await("db", "Progressing", "False/RecreationBlocked");
   awaitMessage("Progressing", "claim data-db-0-2 is being deleted");
   EXPECT_THAT(removals(mark), IsEmpty());
-  // An empty volume is what a user wants who asks for it.
+  // With this annotation, the user asks for an empty volume.
   run({"annotate", "pod", "db-0-1", "stowage.dev/replace=now"});
   EXPECT_TRUE(waitFor(
       [&] {
@@ -102,7 +102,7 @@ TEST_F(RecreationIt, NoPodIsDeletedWhileItsNextClaimCannotBeCreated) {
   awaitRest("db");
   const std::size_t mark = auditMark(cluster_);
   run({"create", "quota", "few", "--hard=persistentvolumeclaims=3"});
-  // As the controller of quotas counts, which does not run here.
+  // The quota controller does not run here, so the test writes the status.
   run({"patch", "quota", "few", "--subresource=status", "--type=merge", "-p",
        R"({"status": {"hard": {"persistentvolumeclaims": "3"},
                       "used": {"persistentvolumeclaims": "3"}}})"});
@@ -119,12 +119,12 @@ TEST_F(RecreationIt, NoPodIsDeletedWhileItsNextClaimCannotBeCreated) {
                "claim wal-db-0-2 is not bound, and there is no storage class missing");
   await("db", "Progressing", "False/RecreationBlocked");
   EXPECT_THAT(removals(mark), IsEmpty());
-  // The template is taken back.
+  // Remove the new claim template again.
   spec["volumeExpansionPolicy"] = "Manual";
   changeGroup("db", spec);
   awaitRest("db");
   EXPECT_THAT(removals(mark), IsEmpty());
-  forgetRefusals();  // by the quota, not for want of a right
+  forgetRefusals();  // the quota refused these requests, not RBAC
 }
 
 TEST_F(RecreationIt, NoPodIsDeletedWhileAdmissionRefusesTheNextOne) {
@@ -139,7 +139,7 @@ TEST_F(RecreationIt, NoPodIsDeletedWhileAdmissionRefusesTheNextOne) {
   EXPECT_TRUE(waitFor([&] { return !removals(mark).empty(); }, kPatience)) << sightOf("db");
   awaitRest("db");
   EXPECT_THAT(removals(mark), ElementsAre("db-0-1"));
-  forgetRefusals();  // by the policy, not for want of a right
+  forgetRefusals();  // the policy refused these requests, not RBAC
 }
 
 }  // namespace

@@ -23,7 +23,7 @@ TEST_F(OperatorResilienceIt, StopsCleanlyOnSigterm) {
   EXPECT_THAT(operator_->process().log(), HasSubstr("stopped"));
 }
 
-TEST_F(OperatorResilienceIt, TheNextLeaderContinues) {
+TEST_F(OperatorResilienceIt, TheNextLeaderContinuesAfterTheFirstIsKilled) {
   operator_.reset();
   const std::vector<std::string> flags = {"--leader-elect-resource-namespace", "kube-system"};
   auto first = startOperator(flags);
@@ -51,12 +51,12 @@ TEST_F(OperatorResilienceIt, TwoOperatorsWithoutALeaseDoNoHarm) {
   ASSERT_TRUE(other->waitReady());
   const std::size_t mark = auditMark(cluster_);
   changeGroup("db", imagePatch("example.test/db:2"));
-  // An eviction that comes second meets a pod made anew: it is refused for its UID, but has written
-  // the pod's name to the budget, where it counts as evicted for two minutes
-  // (docs/decisions/0012). Each shard may meet that more than once.
+  // The slower operator's eviction can reach a recreated pod. The UID precondition fails, but the
+  // budget then counts the pod as evicted for two minutes (docs/decisions/0012). This can happen
+  // more than once per shard.
   EXPECT_TRUE(waitFor([&] { return condition("db", "Ready") == "True/AllReady"; }, 420s))
       << sightOf("db");
-  // Each pod went once.
+  // Each pod was removed once.
   EXPECT_THAT(removals(mark), SizeIs(6));
 }
 
@@ -74,8 +74,8 @@ TEST_F(OperatorResilienceIt, ARolloutCompletesAlthoughTheOperatorIsKilledRepeate
   EXPECT_THAT(removals(mark), SizeIs(6));
 }
 
-// Not an update: the disruption controller knows evicted pods by their names alone, and takes a pod
-// for evicted that came back while it was away itself, for two minutes.
+// This test scales instead of updating. The disruption controller knows evicted pods only by name,
+// so it counts a pod that was recreated during the outage as evicted for two minutes.
 TEST_F(OperatorResilienceIt, ReconcilesAfterAnOutageOfTheApiServer) {
   createGroup("db", Json::object());
   await("db", "Ready", "True/AllReady");
@@ -85,12 +85,12 @@ TEST_F(OperatorResilienceIt, ReconcilesAfterAnOutageOfTheApiServer) {
   await("db", "Ready", "True/AllReady");
   EXPECT_THAT(pods("db"), SizeIs(5));
   EXPECT_TRUE(operator_->process().running());
-  // A server that has just started does not know anybody's rights yet.
+  // An API server that has just started refuses requests until it has loaded the RBAC rules.
   forgetRefusals();
 }
 
-// The controllers are away as well: where they are not back in time for an evicted pod, they take
-// its successor for evicted, and the rollout goes on two minutes later (docs/decisions/0012).
+// The outage also stops the controllers. If they miss an evicted pod's deletion, they count its
+// successor as evicted, and the rollout continues two minutes later (docs/decisions/0012).
 TEST_F(OperatorResilienceIt, ACrashOfTheApiServerDuringARolloutOnlyDelaysIt) {
   createGroup("db", Json::object());
   awaitRest("db");
@@ -101,7 +101,7 @@ TEST_F(OperatorResilienceIt, ACrashOfTheApiServerDuringARolloutOnlyDelaysIt) {
   cluster_.restartApiServer();
   EXPECT_TRUE(waitFor([&] { return condition("db", "Ready") == "True/AllReady"; }, 240s))
       << sightOf("db");
-  // An eviction that nobody was there to answer may have been granted: none went twice.
+  // An eviction may have succeeded without being logged before the crash. No pod was removed twice.
   EXPECT_THAT(removals(mark), SizeIs(::testing::AllOf(::testing::Ge(2U), ::testing::Le(3U))));
   for (const auto& [name, pod] : pods("db"))
     EXPECT_EQ(pod["spec"]["containers"][0]["image"], "example.test/db:2") << name;
@@ -120,13 +120,14 @@ TEST_F(OperatorResilienceIt, ReportsAMissingDefinitionAndWaitsForIt) {
       30s));
   EXPECT_EQ(operator_->get("/readyz").status, 500);
   EXPECT_EQ(operator_->get("/livez").status, 200);
-  GroupApi::SetUpTestSuite();  // installs it
+  GroupApi::SetUpTestSuite();  // installs the CustomResourceDefinition
   ASSERT_TRUE(operator_->waitReady(60s));
   createGroup("db", Json::object());
   await("db", "Ready", "True/AllReady");
 }
 
-// Its groups go with it, in order; whoever installs it again finds an operator that works.
+// Deleting the CustomResourceDefinition stops its groups in order. The same operator process works
+// once it is installed again.
 TEST_F(OperatorResilienceIt, ReconcilesAfterTheDefinitionWasDeletedAndInstalledAgain) {
   createGroup("db", Json::object());
   awaitRest("db");
@@ -145,7 +146,7 @@ TEST_F(OperatorResilienceIt, ReconcilesAfterTheDefinitionWasDeletedAndInstalledA
       },
       kPatience));
   EXPECT_EQ(operator_->get("/livez").status, 200);
-  GroupApi::SetUpTestSuite();  // installs it
+  GroupApi::SetUpTestSuite();  // installs the CustomResourceDefinition
   createGroup("db", {{"replicas", 5}});
   awaitRest("db");
   EXPECT_THAT(pods("db"), SizeIs(5));
@@ -155,8 +156,8 @@ TEST_F(OperatorResilienceIt, ReconcilesAfterTheDefinitionWasDeletedAndInstalledA
   EXPECT_EQ(operator_->get("/readyz").status, 200);
 }
 
-// It asks for nothing that the chart's roles for one namespace do not have there.
-TEST_F(OperatorResilienceIt, WithANamespaceGroupsOfOthersAreIgnored) {
+// The operator must need no permissions beyond those of the chart's roles for one namespace.
+TEST_F(OperatorResilienceIt, WithTheNamespaceFlagGroupsInOtherNamespacesAreIgnored) {
   operator_.reset();
   const std::string elsewhere = ns_ + "-elsewhere";
   Json theirs = group("db", {{"replicas", 1}});
@@ -179,7 +180,7 @@ TEST_F(OperatorResilienceIt, WithANamespaceGroupsOfOthersAreIgnored) {
     return getObject(cluster_, {"sfg", "db", "-n", elsewhere})["status"]["observedGeneration"] > 0;
   };
   EXPECT_FALSE(seen());
-  // One for all namespaces takes it up.
+  // An operator that watches all namespaces reconciles that group.
   operator_ = startOperator();
   EXPECT_TRUE(waitFor(seen, kPatience));
   EXPECT_EQ(cluster_.kubectl({"delete", "sfg", "db", "-n", elsewhere, "--timeout=60s"}).exit_code,

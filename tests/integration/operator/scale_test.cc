@@ -1,7 +1,7 @@
-// Many groups at once: the time until all are ready and until a change is acted on, the calls to
-// the API server, and the memory. Without changes, and after a restart, the operator writes nothing
-// and reads only through its watches. STOWAGE_GROUPS (default 20) groups of 3 x 3. The test prints
-// the times and checks none.
+// Measures many groups at once: the time until all are ready, the time to act on a change, the API
+// calls, and the memory. Without changes, even after a restart, the operator must write nothing and
+// read only through its watches. STOWAGE_GROUPS (default 20) sets the number of groups, each with
+// three shards of three members. The times are printed, not checked.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -33,7 +33,7 @@ class ManyGroupsIt : public OperatorWorld {
     const char* given = std::getenv("STOWAGE_GROUPS");
     return given == nullptr ? 20 : std::max(1, std::atoi(given));
   }
-  // Groups that are ready, with budgets in force, at their present generation.
+  // Counts the groups that are Ready and BudgetsSynced at their current generation.
   std::size_t ready() {
     const auto all = get(pathOf(kGroups));
     if (!all) return 0;
@@ -52,7 +52,7 @@ class ManyGroupsIt : public OperatorWorld {
   }
   void awaitAll() {
     const auto all = static_cast<std::size_t>(count());
-    // Looking costs the API server something, too: less often where there is much to look at.
+    // Polling also loads the API server, so poll less often when there are many groups.
     EXPECT_TRUE(waitFor([&] { return ready() == all; }, std::chrono::seconds(60 + 4 * count()),
                         std::chrono::milliseconds(500 + 10 * count())))
         << ready() << " of " << all << " are ready";
@@ -74,7 +74,7 @@ class ManyGroupsIt : public OperatorWorld {
     awaitAll();
     std::printf("  %d groups of 3 x 3 ready after %.1f s\n", count(), secondsSince(start));
   }
-  // Some of them, one after another, while the others are there.
+  // Scales some of the groups out, one after another.
   void change() {
     std::vector<double> first_writes;
     std::vector<double> times;
@@ -111,8 +111,8 @@ class ManyGroupsIt : public OperatorWorld {
     ADD_FAILURE() << "the operator wrote nothing";
     return {};
   }
-  // A new process looks at every group again and again. By default it does so every ten minutes or
-  // so, which is what the calls are reckoned for.
+  // Restarts the operator with a short resync period and counts its API calls. The printed rate is
+  // scaled to the default period of about ten minutes.
   void rest() {
     const std::string token = metricsToken(cluster_, ns_);
     const double period = defaultResync(token);

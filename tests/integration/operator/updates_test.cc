@@ -47,8 +47,8 @@ TEST_F(GroupUpdatesIt, LabelsReachPodsWithoutARestart) {
     EXPECT_EQ(pod["metadata"]["labels"]["tier"], "gold") << name;
 }
 
-// kubernetes#67250.
-TEST_F(GroupUpdatesIt, Issue67250ARevertHealsWithoutTouchingPodsByHand) {
+// A StatefulSet needs a manual pod deletion here (kubernetes#67250).
+TEST_F(GroupUpdatesIt, RevertingTheTemplateEndsAStuckRolloutWithoutManualSteps) {
   createGroup("db", Json::object());
   await("db", "Ready", "True/AllReady");
   Json nowhere = imagePatch("example.test/db:2");
@@ -95,7 +95,7 @@ TEST_F(GroupUpdatesIt, PartitionsHoldMembersAtTheirRevision) {
   canary["updateStrategy"] = {{"rollingUpdate", {{"partition", 2}, {"shardPartition", 1}}}};
   changeGroup("db", canary);
   EXPECT_TRUE(waitFor([&] { return imageOf("db-1-2") == "example.test/db:2"; }, 30s));
-  // What is held back comes back as it was.
+  // A pod below the partition is recreated at its old revision.
   deleteByUid(cluster_, ns_, "pod", {"db-0-2"});
   EXPECT_TRUE(waitFor([&] { return pods("db").size() == 6; }, 30s));
   EXPECT_EQ(imageOf("db-0-2"), "example.test/db:1");
@@ -129,7 +129,7 @@ TEST_F(GroupUpdatesIt, AnUnreadyMemberPausesTheRolloutAndIsUpdatedItself) {
   const std::size_t mark = auditMark(cluster_);
   changeGroup("db", imagePatch("example.test/db:2"));
   await("db", "Ready", "True/AllReady");
-  // Who does not serve is replaced first.
+  // The unready member is replaced first.
   EXPECT_THAT(removals(mark), ElementsAre("db-0-0", "db-0-2", "db-0-1"));
 }
 

@@ -22,7 +22,7 @@ using namespace std::chrono_literals;
 
 class GroupVolumesIt : public VolumeWorld {
  protected:
-  // Of the operator's writes those to claims and those that make pods.
+  // Keeps only the writes that patch claims or create pods.
   static std::vector<std::string> membersOnly(std::vector<std::string> writes) {
     std::erase_if(writes, [](const std::string& write) {
       return !write.starts_with("patch persistentvolumeclaims") &&
@@ -41,7 +41,7 @@ class GroupVolumesIt : public VolumeWorld {
     }
     return conflicts;
   }
-  // Three members with volumes that they have.
+  // Creates three members whose volumes have the requested size.
   void create(const char* expansion_policy) {
     makeVolumes(3);
     Json spec = withVolume("1Gi", "slow");
@@ -50,7 +50,7 @@ class GroupVolumesIt : public VolumeWorld {
     awaitRest("db");
     for (int i = 0; i < 3; ++i) setVolume(i, "1Gi", "slow");
   }
-  // Each of the three gets what its claim asks for, in whatever order they do.
+  // Expands each of the three volumes when its claim requests `storage`, in any order.
   void growTo(const char* storage) {
     std::set<int> waiting = {0, 1, 2};
     while (!waiting.empty()) {
@@ -72,7 +72,7 @@ class GroupVolumesIt : public VolumeWorld {
   }
 };
 
-TEST_F(GroupVolumesIt, VolumesOfOneMemberAfterAnotherAreExpanded) {
+TEST_F(GroupVolumesIt, VolumesAreExpandedOneMemberAtATime) {
   makeVolumes(3);
   createGroup("db", withVolume("1Gi", "slow"));
   awaitRest("db");
@@ -111,17 +111,17 @@ TEST_F(GroupVolumesIt, AStorageClassWithoutExpansionIsReportedUntilItIsFixed) {
   EXPECT_TRUE(waitFor([&] { return !eventsOf("db", "ExpansionFailed").empty(); }, kPatience));
   EXPECT_EQ(claim(0)["spec"]["resources"]["requests"]["storage"], "1Gi");
   mayGrow(R"({"allowVolumeExpansion":true})");
-  // The first may have been refused for the last time when the second no longer is.
+  // The claims may grow in any order, because the first may still be waiting for its retry.
   growTo("2Gi");
   await("db", "StorageResizing", "False/Idle");
-  forgetRefusals();  // by the class, not for want of a right
+  forgetRefusals();  // the storage class refused these requests, not RBAC
 }
 
-// The API server lets a claim ask for less as long as it is more than what there is.
+// The API server lets a claim lower its request as long as it stays above the current capacity.
 TEST_F(GroupVolumesIt, AnInfeasibleExpansionCanBeReverted) {
   create("Online");
   changeGroup("db", withVolume("9Ti", "slow"));
-  // What one cannot have does not hold up the others.
+  // An infeasible expansion does not delay the other claims.
   for (int i = 0; i < 3; ++i) {
     ASSERT_TRUE(waitFor([&] { return requested(i) == "9Ti"; }, kPatience)) << i << sightOf("db");
     setClaimStatus(i, {{"allocatedResources", {{"storage", "9Ti"}}},
@@ -138,7 +138,7 @@ TEST_F(GroupVolumesIt, AnInfeasibleExpansionCanBeReverted) {
   awaitRest("db");
 }
 
-// Two minutes are its node's, then a new pod mounts the volume grown.
+// The kubelet gets two minutes to grow the file system online. Then a new pod mounts the volume.
 TEST_F(GroupVolumesIt, AFileSystemThatGrowsOfflineGetsANewPod) {
   create("Online");
   const auto before = uids("db");
@@ -152,7 +152,7 @@ TEST_F(GroupVolumesIt, AFileSystemThatGrowsOfflineGetsANewPod) {
                                        {"lastTransitionTime", base::formatTime(since)}}})}});
   await("db", "StorageResizing", "True/FileSystemResizePending");
   EXPECT_TRUE(waitFor([&] { return !removals(mark).empty(); }, 120s + kPatience)) << sightOf("db");
-  EXPECT_GE(clock_.wallNow() - since, 119s);  // conditions have whole seconds
+  EXPECT_GE(clock_.wallNow() - since, 119s);  // condition times are rounded to seconds
   await("db", "Available", "True/QuorumHeld");
   growTo("2Gi");
   await("db", "StorageResizing", "False/Idle");
@@ -171,7 +171,7 @@ TEST_F(GroupVolumesIt, AMemberGetsANewVolumeForALostOne) {
   const std::string before = claim(1)["metadata"]["uid"];
   const std::string other = claim(0)["metadata"]["uid"];
   loseVolume(1);
-  EXPECT_EQ(claim(1)["metadata"]["uid"], before);  // its member serves
+  EXPECT_EQ(claim(1)["metadata"]["uid"], before);  // kept while its member serves
   deletePods({1});
   EXPECT_TRUE(waitFor(
       [&] {
@@ -190,8 +190,9 @@ TEST_F(GroupVolumesIt, AMemberGetsANewVolumeForALostOne) {
   EXPECT_FALSE(eventsOf("db", "ReplacementStarted").empty());
 }
 
-// The fourth and fifth of five lose theirs. Two at a time are more than the default allows.
-TEST_F(GroupVolumesIt, AtMostOneMemberOfAShardGetsANewVolumeAtATime) {
+// Two of five members lose their volumes, which is more than maxReplacementsPerShard allows by
+// default.
+TEST_F(GroupVolumesIt, NoVolumeIsReplacedWhileMoreAreLostThanMaxReplacementsPerShard) {
   makeVolumes(7);
   Json spec = withVolume("1Gi", "slow");
   spec["replicas"] = 5;
@@ -239,7 +240,8 @@ TEST_F(GroupVolumesIt, WithOnRecreateClaimsAreExpandedWithTheNextPod) {
   EXPECT_TRUE(waitFor([&] { return requested(1) == "2Gi"; }, kPatience));
   EXPECT_EQ(claim(1)["spec"]["volumeAttributesClassName"], "fast");
   awaitRest("db");
-  // Kubernetes 1.37 sets the claim's condition Unused at the same moment.
+  // The patch can conflict and be repeated, because Kubernetes 1.37 sets the claim's condition
+  // Unused at the same moment.
   std::vector<std::string> expected(1 + claimConflicts(mark),
                                     "patch persistentvolumeclaims data-db-0-1");
   expected.emplace_back("create pods db-0-1");
@@ -281,8 +283,8 @@ TEST_F(GroupVolumesIt, WithManualExpansionTheOperatorChangesNoClaim) {
   EXPECT_THAT(operatorWrites(mark), Not(Contains(StartsWith("patch persistentvolumeclaims"))));
 }
 
-// Three zones cannot hold five voters that must not share one.
-TEST_F(GroupVolumesIt, ATopologyThatNoNodeHasIsReported) {
+// Five voters with maxPerDomain 1 need five zones, but there are only three.
+TEST_F(GroupVolumesIt, TooFewZonesForMaxPerDomainAreReported) {
   const Json domain = {{"topologyKey", "topology.kubernetes.io/zone"},
                        {"maxPerDomain", 1},
                        {"whenUnsatisfiable", "ScheduleAnyway"}};

@@ -1,4 +1,5 @@
-# Needs what the stand-in needs, ip, nft and micromamba (tests/tools/databases.py). The long form belongs to make full.
+# These tests need the same as tests/integration/standin, plus ip, nft and micromamba (tests/tools/databases.py).
+# make full runs their long versions.
 stowage_script_test(stowage_recipes_it recipes_test.py LABEL integration TIMEOUT 1800 SECONDS 240
   PROGRAMS stowage-scheduler stowage-operator stowage-agent stowage-etcd-agent)
 stowage_script_test(stowage_recipes_faults_it faults_test.py LABEL integration TIMEOUT 1800 SECONDS 300

@@ -1,4 +1,4 @@
-# A scheduler as a process, and objects for it: for all programs that need one.
+# Helpers that run the scheduler as a process and build objects for it. Several test programs share them.
 stowage_test_helpers(stowage_it_scheduler
   SOURCES cluster_objects.cc rest.cc scheduler_process.cc
   DEPS stowage_testing_controlplane stowage_testing_process stowage_kubeapi nlohmann_json::nlohmann_json OpenSSL::SSL cpp-httplib)

@@ -1,5 +1,5 @@
-// The CustomResourceDefinition on a real kube-apiserver: defaults, typos, subresources, columns and
-// what kubectl explains.
+// Tests the CustomResourceDefinition on a real kube-apiserver: defaults, unknown fields,
+// subresources, printer columns and `kubectl explain`.
 #include <gmock/gmock.h>
 
 #include "integration/statefulgroup/group_api.h"
@@ -22,7 +22,7 @@ class GroupDefinition : public GroupApi {
   kubeapi::Decoder<kubeapi::StatefulGroup> decoder_;
 };
 
-TEST_F(GroupDefinition, DefaultsAreThoseOfTheTypedValue) {
+TEST_F(GroupDefinition, ServerAndDecoderApplyTheSameDefaults) {
   const Json sent = group("db");
   const auto stored = create(kGroups, sent, false);
   ASSERT_TRUE(stored.has_value()) << stored.error().message;
@@ -49,7 +49,7 @@ TEST_F(GroupDefinition, UnknownFieldsAreReportedAndTheTemplateIsKeptWhole) {
   EXPECT_EQ((*kept)["spec"]["template"]["spec"]["affinity"], affinity);
 }
 
-TEST_F(GroupDefinition, StatusIsWrittenOnItsOwnAndOnlyOnTheVersionThatWasSeen) {
+TEST_F(GroupDefinition, AStatusUpdateKeepsTheGenerationAndFailsOnAStaleVersion) {
   const auto stored = create(kGroups, group("db"), false);
   ASSERT_TRUE(stored.has_value()) << stored.error().message;
   const auto seen = decode(*stored);
@@ -75,14 +75,14 @@ TEST_F(GroupDefinition, StatusIsWrittenOnItsOwnAndOnlyOnTheVersionThatWasSeen) {
   EXPECT_EQ(after->status.conditions.size(), 1U);
   EXPECT_EQ(Json::parse(*written)["status"]["readyReplicas"], 0);
 
-  // The version has moved on.
+  // The same update fails now, because its resource version is stale.
   const auto again = api_->update(pathOf(kGroups, "db", "status"),
                                   kubeapi::encodeStatusUpdate(*seen, status), {}, {});
   ASSERT_FALSE(again.has_value());
   EXPECT_EQ(again.error().code, base::Code::kConflict);
 }
 
-// Flux and Helm take an object without observedGeneration for healthy.
+// Flux and Helm consider an object healthy if it has no observedGeneration.
 TEST_F(GroupDefinition, AGroupThatNoOperatorHasSeenIsBehindItsGeneration) {
   ASSERT_TRUE(create(kGroups, group("db"), false).has_value());
   auto stored = get(pathOf(kGroups, "db"));
@@ -98,7 +98,7 @@ TEST_F(GroupDefinition, ScaleMeansReplicasOfEachShard) {
   ASSERT_TRUE(stored.has_value());
   EXPECT_EQ((*stored)["spec"]["replicas"], 5);
   EXPECT_EQ((*stored)["spec"]["shards"], 4);
-  // Rules hold there, too.
+  // The validation rules also apply to the scale subresource.
   const auto even = cluster_.kubectl({"scale", "sfg/db", "--replicas=4", "-n", ns_});
   EXPECT_NE(even.exit_code, 0);
   EXPECT_THAT(even.output, HasSubstr("an even number of voters"));

@@ -30,7 +30,7 @@ void GroupApi::SetUpTestSuite() {
   const auto applied = cluster.kubectl(
       {"apply", "-f", sourcePath("lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml")});
   ASSERT_EQ(applied.exit_code, 0) << applied.output;
-  // kubectl wait is an error of its own before there are any conditions.
+  // `kubectl wait` fails while the object has no conditions at all, so retry it.
   std::string output;
   ASSERT_TRUE(waitFor(
       [&] {

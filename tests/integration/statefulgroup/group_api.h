@@ -1,5 +1,5 @@
-// GroupApi: a fixture with the CustomResourceDefinition of StatefulGroup installed in a real
-// kube-apiserver, and a client of the administrator's.
+// GroupApi is a fixture that installs the StatefulGroup CustomResourceDefinition in a real
+// kube-apiserver, and provides an administrator's client.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -31,7 +31,7 @@ class GroupApi : public ::testing::Test {
                                    const std::string& subresource = {}) const {
     return k8sclient::resourcePath(type, ns_, name, subresource);
   }
-  // Creates it for good, or only tries to. The answer is the object as the server sees it.
+  // Creates the object, or only dry-runs that. Returns the object as the server would store it.
   k8sclient::ApiResult<Json> create(const k8sclient::ResourceType& type, const Json& object,
                                     bool dry_run);
   k8sclient::ApiResult<Json> patch(const std::string& path, const Json& patch,

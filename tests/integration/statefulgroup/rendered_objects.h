@@ -1,5 +1,5 @@
-// RenderedObjects: a fixture that creates groups for real and writes what is rendered for them, as
-// the operator does.
+// RenderedObjects is a fixture that stores groups in the API server, and writes their rendered
+// objects as the operator does.
 #pragma once
 
 #include <string>
@@ -22,19 +22,20 @@ inline const k8sclient::ResourceType kRevisions{"apps", "v1", "controllerrevisio
 
 class RenderedObjects : public GroupApi {
  protected:
-  // Created for real, so that it has a uid and the server's defaults.
+  // Creates the group in the API server, so that it has a uid and the server's defaults.
   kubeapi::StatefulGroup stored(const Json& spec_patch, const std::string& name = "db");
-  // As it would be after an update, which is not made.
+  // Returns a copy of the group with another pod template, without updating the API server.
   kubeapi::StatefulGroup changed(kubeapi::StatefulGroup group, const Json& pod_template);
   static statefulgroup::Revision revisionOf(const kubeapi::StatefulGroup& group,
                                             const std::string& name = "db-x",
                                             std::int64_t number = 1);
-  // Created or only tried; null and a failure when the server refuses it.
+  // Creates the object, by default as a dry run. If the server refuses it, the test fails and the
+  // result is null.
   Json accepted(const k8sclient::ResourceType& type, const std::string& json, bool dry_run = true);
 };
 
-// kEverything of the unit tests, as a patch of a minimal spec, with classes that need not exist
-// left out.
+// Returns kEverything of the unit tests as a spec patch, without its priority classes, which do not
+// exist in this cluster.
 Json everything();
 
 }  // namespace stowage::testing

@@ -1,5 +1,5 @@
-// What is rendered, on a real kube-apiserver: it is accepted to the last field, it is seen when it
-// is changed, revisions come back as they went, and changes in place are let through.
+// Checks on a real kube-apiserver that rendered objects pass strict validation, that drift is
+// detected, that revisions are stored unchanged, and that in-place updates are accepted.
 #include <gmock/gmock.h>
 
 #include "integration/statefulgroup/rendered_objects.h"
@@ -40,7 +40,7 @@ class Rendering : public RenderedObjects {
   }
 };
 
-TEST_F(Rendering, EveryObjectIsAcceptedToTheLastField) {
+TEST_F(Rendering, EveryObjectPassesStrictValidation) {
   expectAllAccepted(stored(Json::object(), "minimal"));
   expectAllAccepted(stored(everything(), "everything"));
   expectAllAccepted(stored({{"naming", "StatefulSet"},
@@ -54,7 +54,7 @@ TEST_F(Rendering, TheLongestNamesAreAccepted) {
   expectAllAccepted(stored({{"naming", "StatefulSet"}}, std::string(52, 'a')));
 }
 
-TEST_F(Rendering, NullMembersAreAbsentForTheServer) {
+TEST_F(Rendering, TheServerTreatsNullAndEmptyFieldsAsAbsent) {
   const auto pod = [&](const Json& spec_patch, const Json& container_patch) {
     Json container = {{"name", "main"}, {"image", "x"}};
     container.update(container_patch);
@@ -84,7 +84,7 @@ TEST_F(Rendering, NullMembersAreAbsentForTheServer) {
   const Json nothing = {
       {"limits", Json::object()}, {"requests", nullptr}, {"claims", Json::array()}};
   EXPECT_EQ(pod(Json::object(), {{"resources", nothing}}), plain);
-  // Such an object is kept by the server, and there is no rule in it.
+  // The server keeps an empty affinity, but it contains no rule.
   EXPECT_EQ(pod({{"affinity", Json::object()}}, Json::object())["affinity"], Json::object());
 }
 
@@ -104,7 +104,7 @@ TEST_F(Rendering, RevisionsAreReadAsTheyWereWritten) {
   const auto again = chooseRevision(group, readHistory(group, {read(*there)}), 0);
   EXPECT_EQ(again.kind, RevisionChoice::Kind::kCurrent);
   EXPECT_EQ(again.revision->data(), first.revision->data());
-  // And through a group that was read anew.
+  // A group that is read from the server again gives the same data.
   kubeapi::Decoder<kubeapi::StatefulGroup> decoder;
   const auto group_again = decoder.object(get(pathOf(kGroups, "db"))->dump());
   EXPECT_EQ(revisionData(**group_again), first.revision->data());
@@ -114,7 +114,7 @@ TEST_F(Rendering, RevisionsAreReadAsTheyWereWritten) {
                             Json::parse(revisionNumberPatch(7, preconditions, {})));
   ASSERT_TRUE(bumped.has_value()) << bumped.error().message;
   EXPECT_EQ(read(*bumped)->revision, 7);
-  // The version has moved on.
+  // The same preconditions fail now, because the resource version is stale.
   EXPECT_FALSE(patch(pathOf(kRevisions, first.revision->name()),
                      Json::parse(revisionNumberPatch(8, preconditions, {})))
                    .has_value());
@@ -123,7 +123,7 @@ TEST_F(Rendering, RevisionsAreReadAsTheyWereWritten) {
   ASSERT_FALSE(edited.has_value());
   EXPECT_THAT(edited.error().message, HasSubstr("data"));
 
-  // Left by a group that went, and taken over.
+  // A revision that a deleted group left behind can be adopted.
   const auto orphan = patch(pathOf(kRevisions, first.revision->name()),
                             {{"metadata", {{"ownerReferences", nullptr}}}});
   ASSERT_TRUE(orphan.has_value());
@@ -154,8 +154,8 @@ TEST_F(Rendering, ClaimsFollowTheRetentionPolicy) {
   EXPECT_FALSE(patch(pathOf(kClaims, claim.name), Json::parse(*owned)).has_value());
 }
 
-// Writes of somebody else to what was rendered, and changes of what is rendered: both are seen, and
-// healed by one write.
+// Both another client's edit and a change of the rendered object must be detected, and corrected by
+// a single write.
 class Drift : public Rendering {
  protected:
   template <typename T>
@@ -205,7 +205,7 @@ Json labelled(const char* label, const Json& value) {
   return {{"metadata", {{"labels", {{label, value}}}}}};
 }
 
-TEST_F(Drift, OfServicesIsSeenFieldByField) {
+TEST_F(Drift, IsDetectedAndCorrectedInEveryServiceField) {
   const auto group = stored(everything());
   const Names names(group);
   const auto services = renderServices(group, names, {{0, 0}});
@@ -239,7 +239,8 @@ TEST_F(Drift, ServicesFollowTheSpec) {
   const Names names(group);
   const auto own = [&] { return renderServices(group, names, {{0, 0}}).back(); };
   Json live = accepted(kServices, own().json, false);
-  // The same name at another number; a server-side apply would keep both, and be refused.
+  // The port keeps its name and gets another number. A server-side apply would keep both ports, and
+  // be refused.
   group.spec.services.ports[0].port = 9999;
   live = healed<kubeapi::OwnedService>(kServices, own(), live);
   EXPECT_EQ(live["spec"]["ports"].size(), 2U);
@@ -257,7 +258,7 @@ TEST_F(Drift, ServicesFollowTheSpec) {
   healed<kubeapi::OwnedService>(kServices, own(), live);
 }
 
-TEST_F(Drift, OfBudgetsIsSeenFieldByField) {
+TEST_F(Drift, IsDetectedAndCorrectedInEveryBudgetField) {
   const auto group = stored(Json::object());
   expectSeenAndHealed<kubeapi::PodDisruptionBudget>(
       kBudgets, renderBudget(group, Names(group), 0, 2),
@@ -268,16 +269,16 @@ TEST_F(Drift, OfBudgetsIsSeenFieldByField) {
        {{"spec", {{"minAvailable", nullptr}, {"maxUnavailable", 1}}}},
        {{"spec", {{"unhealthyPodEvictionPolicy", "AlwaysAllow"}}}},
        {{"spec", {{"selector", {{"matchLabels", {{"more", "1"}}}}}}}}});
-  // Of a group that is stopped.
+  // A stopped group has a budget with minAvailable 0.
   const RenderedObject none = renderBudget(group, Names(group), 1, 0);
   const Json created = accepted(kBudgets, none.json, false);
   EXPECT_TRUE(containsTyped<kubeapi::PodDisruptionBudget>(created, none.json)) << created;
 }
 
-// Changes in place on a living pod of the real server.
+// Tests in-place changes of an existing pod on the real API server.
 class InPlaceChanges : public Rendering {
  protected:
-  // Makes the member's pod of the first template and brings it to the second one.
+  // Creates a member's pod from the template `before`, and updates it to `after`.
   Json changeInPlace(const Json& before, const Json& after, int expected_writes) {
     const auto group = stored({{"template", before}});
     const Names names(group);
@@ -294,7 +295,7 @@ class InPlaceChanges : public Rendering {
           patch(pathOf(kPods, "db-0-0", (*next)->subresource), Json::parse((*next)->json));
       EXPECT_TRUE(patched.has_value()) << patched.error().message << (*next)->json;
       if (!patched) return live;
-      // What was seen before it is refused.
+      // The same patch fails a second time, because its resource version is stale.
       EXPECT_FALSE(patch(pathOf(kPods, "db-0-0", (*next)->subresource), Json::parse((*next)->json))
                        .has_value());
       live = *patched;
@@ -308,7 +309,7 @@ class InPlaceChanges : public Rendering {
 
 Json templateOf(const char* text) { return Json::parse(text); }
 
-TEST_F(InPlaceChanges, LabelsImagesAndTolerations) {
+TEST_F(InPlaceChanges, LabelsImagesAndTolerationsChangeInOneWrite) {
   const Json live =
       changeInPlace(templateOf(R"({"metadata":{"labels":{"a":"1","b":"1"}},"spec":{
         "initContainers":[{"name":"agent","image":"a:1","restartPolicy":"Always"}],
@@ -326,7 +327,7 @@ TEST_F(InPlaceChanges, LabelsImagesAndTolerations) {
   EXPECT_EQ(live["spec"]["tolerations"].back()["key"], "k");
 }
 
-TEST_F(InPlaceChanges, CpuAndMemory) {
+TEST_F(InPlaceChanges, CpuAndMemoryChangeInASeparateWrite) {
   const Json live = changeInPlace(templateOf(R"({"spec":{
         "initContainers":[{"name":"agent","image":"a:1","restartPolicy":"Always",
           "resources":{"limits":{"cpu":"1"}}}],

@@ -1,5 +1,5 @@
-// Every rule of the CustomResourceDefinition on a real kube-apiserver: what it lets through, what
-// it refuses, and in which words.
+// Tests every validation rule of the CustomResourceDefinition on a real kube-apiserver: what it
+// accepts, what it refuses, and its message.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -16,8 +16,8 @@ namespace {
 
 using ::testing::HasSubstr;
 
-// A rule, by a part of its message, and specs on both sides of it. With `before`, the rule is about
-// a change of that spec.
+// A part of a rule's message, with a spec that the rule accepts and one that it refuses. If
+// `before` is set, both specs are sent as updates of that spec.
 struct Rule {
   const char* message;
   Json accepted;
@@ -219,14 +219,15 @@ Json claimWith(const char* place, const Json& value) {
   return spec;
 }
 
-// With the name in the metadata alone. The API server then checks no rule: a key is missing.
+// This template has its name only in the metadata. The API server then evaluates no rule, because a
+// required key is missing.
 Json claimOfAStatefulSet() {
   Json spec = claimWith("/metadata/name", "data");
   spec["volumeClaimTemplates"][0].erase("name");
   return spec;
 }
 
-// Fields as Deployments and StatefulSets have them.
+// Rules for fields that users copy from Deployments and StatefulSets.
 std::vector<Rule> copiedRules() {
   const Json objects = {{"matchLabels", {{"app", "db"}}}};
   return {
@@ -296,23 +297,23 @@ TEST_F(GroupRules, AClaimTemplateOfAStatefulSetIsToldWhereItsNameBelongs) {
       {"spec.volumeClaimTemplates[0].name: Required value", claim("1Gi"), claimOfAStatefulSet()});
 }
 
-TEST_F(GroupRules, OfMembersLetThroughAndRefuse) {
+TEST_F(GroupRules, MemberRulesAcceptValidSpecsAndRefuseInvalidOnes) {
   for (const Rule& rule : memberRules()) expectRule(rule);
 }
 
-TEST_F(GroupRules, OfServicesHooksAndUpdatesLetThroughAndRefuse) {
+TEST_F(GroupRules, ServiceHookAndUpdateRulesAcceptValidSpecsAndRefuseInvalidOnes) {
   for (const Rule& rule : serviceRules()) expectRule(rule);
 }
 
-TEST_F(GroupRules, OfTheAgentLetThroughAndRefuse) {
+TEST_F(GroupRules, AgentRulesAcceptValidSpecsAndRefuseInvalidOnes) {
   for (const Rule& rule : agentRules()) expectRule(rule);
 }
 
-TEST_F(GroupRules, OfChangesLetThroughAndRefuse) {
+TEST_F(GroupRules, TransitionRulesAcceptValidChangesAndRefuseInvalidOnes) {
   for (const Rule& rule : changeRules()) expectRule(rule);
 }
 
-TEST_F(GroupRules, OfNamesLetThroughAndRefuse) {
+TEST_F(GroupRules, NameRulesAcceptValidNamesAndRefuseInvalidOnes) {
   const std::string longest(48, 'a');
   const auto named = [&](const std::string& name, const Json& spec = Json::object()) {
     return create(kGroups, group(name, spec), true);
@@ -335,8 +336,8 @@ TEST_F(GroupRules, OfNamesLetThroughAndRefuse) {
   EXPECT_THAT(too_long.error().message, HasSubstr("too long for Services named after these roles"));
 }
 
-// As much as Kubernetes takes of an object anywhere is taken, and one more is not.
-TEST_F(GroupRules, OfSizesLetThroughAndRefuse) {
+// Each field accepts the largest size that Kubernetes accepts in other objects, and refuses more.
+TEST_F(GroupRules, SizeLimitsAcceptTheMaximumAndRefuseMore) {
   const auto annotated = [](std::size_t size) -> Json {
     return {{"template", {{"metadata", {{"annotations", {{"a", std::string(size, 'x')}}}}}}}};
   };
@@ -369,7 +370,7 @@ TEST_F(GroupRules, OfSizesLetThroughAndRefuse) {
   }
 }
 
-TEST_F(GroupRules, OfFieldsOfOtherKindsNameTheRightPlace) {
+TEST_F(GroupRules, FieldsCopiedFromOtherKindsAreRefusedWithAHint) {
   for (const Rule& rule : copiedRules()) expectRule(rule);
 }
 
@@ -378,7 +379,7 @@ TEST_F(GroupRules, EveryRuleIsTested) {
   std::ifstream file(sourcePath("lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml"));
   std::stringstream text;
   text << file.rdbuf();
-  // Folded messages as one line, as the server shows them.
+  // Join folded messages into one line, as the server shows them.
   const std::string crd = std::regex_replace(text.str(), std::regex("\\s+"), " ");
   std::set<std::string> tried = {"metadata.name must start", "too long for Services"};
   for (const auto& rules :

@@ -1,5 +1,5 @@
-// Where pods of groups come to lie: what topology promises is kept by real schedulers, ours and
-// kube-scheduler alike, on a real kube-apiserver.
+// Checks on a real kube-apiserver that both stowage-scheduler and kube-scheduler place the pods of
+// a group as spec.topology requires.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -37,7 +37,7 @@ class GroupPlacement : public ::testing::TestWithParam<Scheduler> {
     deleteNodes(cluster_);
   }
 
-  // So many nodes with that label, all with room for everything.
+  // Adds `count` nodes with this label, each large enough for all pods.
   void addNodes(const std::string& key, const std::string& domain, int count) {
     std::vector<Json> nodes;
     for (int i = 0; i < count; ++i) {
@@ -48,7 +48,7 @@ class GroupPlacement : public ::testing::TestWithParam<Scheduler> {
     createAll(cluster_, nodes);
   }
 
-  // The pods of a group in the order in which the operator makes them.
+  // Creates the pods of a group in the same order as the operator.
   void createPods(const std::string& ns, const std::string& name, const Json& spec) {
     Json all = spec;
     Json pod = {{"automountServiceAccountToken", false},
@@ -84,8 +84,8 @@ class GroupPlacement : public ::testing::TestWithParam<Scheduler> {
     createAll(cluster_, pods);
   }
 
-  // Waits until that many pods have a node and the others were told that there is none; how many
-  // pods of each shard lie in each domain.
+  // placed() waits until `bound` pods have a node and `refused` pods are unschedulable. It returns
+  // the number of pods by shard and domain.
   using Placed = std::map<std::string, std::map<std::string, int>>;
   Placed placed(const std::string& ns, std::size_t bound, std::size_t refused) {
     std::vector<Json> pods;
@@ -128,7 +128,7 @@ Json domains(const Json& domain) {
 }
 
 TEST_P(GroupPlacement, NoZoneHoldsMoreVotersThanAShardMayLose) {
-  // Most nodes are in one zone, and the pods want to be there.
+  // Most nodes are in one zone, and the pods prefer that zone.
   addNodes("zone", "a", 8);
   addNodes("zone", "b", 1);
   addNodes("zone", "c", 1);
@@ -166,7 +166,7 @@ TEST_P(GroupPlacement, MaxPerDomainIsACapHoweverManyDomainsThereAre) {
                        {"quorumSafe", "Off"}});
   spec["replicas"] = 7;
   createPods(ns_, "db", spec);
-  // All racks are as full as may be: skew alone would let a seventh pod in.
+  // Every rack is at its limit, but maxSkew alone would still allow a seventh pod.
   const Placed shards = placed(ns_, 6, 1);
   EXPECT_EQ(shards.at("0"), (std::map<std::string, int>{{"a", 2}, {"b", 2}, {"c", 2}}));
 }
@@ -183,7 +183,7 @@ TEST_P(GroupPlacement, ExclusiveDomainsHaveOneOwner) {
     taken.insert(cells.begin()->first);
   }
   EXPECT_EQ(taken.size(), 2U);
-  // Another group, of another namespace and with no such wish, has what is left.
+  // A group of another namespace, which does not ask for exclusivity, gets the remaining cell.
   const std::string other_ns = cluster_.namespaceForTest();
   createPods(other_ns, "db", {{"topology", {{"failureDomains", Json::array()}}}});
   const Placed other = placed(other_ns, 3, 0);

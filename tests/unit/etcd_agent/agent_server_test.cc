@@ -67,15 +67,15 @@ class AgentServerTest : public ::testing::Test {
   AgentServer server_{{"127.0.0.1"}, agent_, access_, clock_};
 };
 
-TEST_F(AgentServerTest, TheStateIsServedWithoutAToken) {
+TEST_F(AgentServerTest, ThePeerStatusIsServedWithoutAToken) {
   const auto answer = get("/v1/peer");
   ASSERT_TRUE(answer);
   EXPECT_EQ(answer->status, 200);
   EXPECT_THAT(answer->body, HasSubstr(R"("state":"empty")"));
 }
 
-// Six such requests would occupy all threads.
-TEST_F(AgentServerTest, RequestsForTheStateLeaveThreadsFreeWhileTheDiskHangs) {
+// Without a limit, six such requests would occupy all threads.
+TEST_F(AgentServerTest, PeerStatusRequestsLeaveThreadsFreeWhileTheDiskHangs) {
   fs::create_directories(path_ / "member");
   const std::string note = (path_ / "member/stowage-note").string();
   // Reading a FIFO blocks until it is written.
@@ -98,11 +98,12 @@ TEST_F(AgentServerTest, RequestsForTheStateLeaveThreadsFreeWhileTheDiskHangs) {
   const auto deadline = clock_.now() + 10s;
   while (waiting() > 2 && clock_.now() < deadline) std::this_thread::yield();
   EXPECT_EQ(waiting(), 2);
-  // They have both opened it, or are about to: each reads to its end.
+  // The two remaining requests are blocked on the FIFO, or soon will be. Closing its write end
+  // releases them.
   int open = 0;
   while (waiting() > 0 && clock_.now() < deadline) {
     const int end = ::open(note.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC);
-    if (end < 0) continue;  // nobody reads it
+    if (end < 0) continue;  // no reader has opened it yet
     ++open;
     ::close(end);
   }

@@ -1,4 +1,5 @@
-// The verbs with a cluster in memory; tests/integration/etcd_agent has them with a real one.
+// Tests the hooks against an in-memory etcd cluster. tests/integration/etcd_agent tests them
+// against a real one.
 #include "cmd/etcd-agent/agent.h"
 
 #include <gmock/gmock.h>
@@ -45,7 +46,7 @@ TEST_F(EtcdAgentTest, SwitchesOverToAMemberThatHasCaughtUp) {
   etcd_.at(1).status.applied = 10;
   EXPECT_EQ(agentOf(0)->switchover(about("db-0-0")).verdict, Verdict::kDone);
   EXPECT_THAT(etcd_.asked, ElementsAre("transfer 3"));
-  // Asked again, it has been done.
+  // A repeated request succeeds without another transfer.
   EXPECT_EQ(agentOf(0)->switchover(about("db-0-0")).verdict, Verdict::kDone);
   EXPECT_THAT(etcd_.asked, ElementsAre("transfer 3"));
 }
@@ -98,7 +99,7 @@ TEST_F(EtcdAgentTest, TheLeaderIsAskedForAPromotion) {
   EXPECT_EQ(agentOf(3)->join(about("db-0-3")).verdict, Verdict::kDone);
 }
 
-TEST_F(EtcdAgentTest, LeavesByNameAndOnce) {
+TEST_F(EtcdAgentTest, LeaveRemovesTheNamedMemberOnlyOnce) {
   EXPECT_EQ(agentOf(1)->leave(about("db-0-2")).verdict, Verdict::kDone);
   EXPECT_THAT(etcd_.asked, ElementsAre("remove 3"));
   EXPECT_EQ(agentOf(1)->leave(about("db-0-2")).verdict, Verdict::kDone);
@@ -106,13 +107,13 @@ TEST_F(EtcdAgentTest, LeavesByNameAndOnce) {
   EXPECT_THAT(etcd_.asked, ElementsAre("remove 3"));
 }
 
-TEST_F(EtcdAgentTest, ARemovedMembersAgentStillKnows) {
+TEST_F(EtcdAgentTest, TheAgentOfARemovedMemberConfirmsThatItHasLeft) {
   etcd_.cluster.erase(FakeEtcd::idOf(2));
   EXPECT_EQ(agentOf(2)->leave(about("db-0-2")).verdict, Verdict::kDone);
 }
 
-// Its pod and volume must not be deleted while its vote counts.
-TEST_F(EtcdAgentTest, AMemberOfAnotherNameInThePodIsAMember) {
+// The member's pod and volume must not be deleted while its vote counts.
+TEST_F(EtcdAgentTest, AMemberWhoseNameDiffersFromItsPodIsStillProtected) {
   etcd_.at(2).member.name = "infra2";
   auto goes = about("db-0-2");
   goes.leaving = true;
@@ -121,7 +122,7 @@ TEST_F(EtcdAgentTest, AMemberOfAnotherNameInThePodIsAMember) {
     EXPECT_THAT(answer.message, HasSubstr("--name=db-0-2"));
   }
   EXPECT_THAT(etcd_.asked, IsEmpty());
-  // An update may be what gives it its name.
+  // An update is allowed, because it may be what corrects the name.
   EXPECT_EQ(agentOf(0)->preDisruption(about("db-0-2")).verdict, Verdict::kDone);
   etcd_.at(1).up = false;
   EXPECT_EQ(agentOf(0)->preDisruption(about("db-0-2")).verdict, Verdict::kRefused);
@@ -135,14 +136,14 @@ TEST_F(EtcdAgentTest, AMemberOfAnotherShardAtAPeersAddressDoesNotCount) {
   EXPECT_EQ(agentOf(2)->leave(about("db-0-2")).verdict, Verdict::kRefused);
   EXPECT_EQ(agentOf(2)->preDisruption(about("db-0-2")).verdict, Verdict::kRefused);
   EXPECT_THAT(etcd_.asked, IsEmpty());
-  // One that is known is enough, whatever it is called, and by whatever port and scheme.
+  // One known peer host is enough, whatever its name, port and scheme.
   etcd_.at(1).member.peer_urls = {"https://h1:12380"};
   etcd_.at(1).member.name = "infra1";
   EXPECT_EQ(agentOf(2)->leave(about("db-0-2")).verdict, Verdict::kDone);
   EXPECT_THAT(etcd_.asked, ElementsAre("remove 3"));
 }
 
-TEST_F(EtcdAgentTest, NoRequestCostsTheQuorum) {
+TEST_F(EtcdAgentTest, RequestsThatWouldBreakTheQuorumAreRefused) {
   etcd_.at(2).up = false;
   EXPECT_EQ(agentOf(0)->leave(about("db-0-1")).verdict, Verdict::kRefused);
   EXPECT_EQ(agentOf(0)->preDisruption(about("db-0-0")).verdict, Verdict::kRefused);

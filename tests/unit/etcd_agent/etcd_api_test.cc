@@ -1,4 +1,4 @@
-// Calls of etcd's gateway over TLS, against a server whose answers are written here.
+// Tests TLS calls to etcd's gateway, against a scripted server.
 #include "cmd/etcd-agent/etcd_api.h"
 
 #include <gmock/gmock.h>
@@ -43,8 +43,8 @@ class EtcdApiTls : public ::testing::Test {
   EtcdAccess access_;
 };
 
-// Certificates of pods have their names, and agents ask at addresses.
-TEST_F(EtcdApiTls, AtAnAddressTheCertificateHasToHaveTheGivenName) {
+// A pod's certificate contains its DNS name, but agents connect to its IP address.
+TEST_F(EtcdApiTls, TheCertificateIsCheckedAgainstTheConfiguredServerName) {
   testing::ScriptedServer server(of("*.db-0-peers.ns.svc"));
   server.onRequest(testing::answerJson(200, kStatus));
   EXPECT_FALSE(ask(server));
@@ -54,7 +54,7 @@ TEST_F(EtcdApiTls, AtAnAddressTheCertificateHasToHaveTheGivenName) {
   EXPECT_FALSE(ask(server));
 }
 
-TEST_F(EtcdApiTls, ARefusedGatewayLacksAKeyUsage) {
+TEST_F(EtcdApiTls, AGatewayConnectionErrorHintsAtTheClientAuthKeyUsage) {
   testing::ScriptedServer server(of("127.0.0.1"));
   server.enqueue(testing::answerJson(
       503, R"({"code":14, "message":"connection error: desc = \"error reading server preface: )"

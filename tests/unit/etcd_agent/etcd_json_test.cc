@@ -1,4 +1,4 @@
-// What etcd answers, as it does (v3.6.8) and as it should not.
+// Tests the decoding of real responses of etcd 3.6.8, and of malformed ones.
 #include "cmd/etcd-agent/etcd_json.h"
 
 #include <fmt/format.h>
@@ -28,7 +28,7 @@ TEST(EtcdJson, ReadsAStatus) {
   EXPECT_EQ(status->applied, 8U);
   EXPECT_TRUE(status->learner);
   EXPECT_THAT(status->errors, ElementsAre("memberID:1 alarm:NOSPACE "));
-  // Zero values are left out.
+  // etcd omits zero values.
   const auto fresh = decodeStatus(R"({"header":{"member_id":"1"}})");
   ASSERT_TRUE(fresh);
   EXPECT_EQ(fresh->leader, 0U);
@@ -52,7 +52,7 @@ TEST(EtcdJson, ReadsMembers) {
   EXPECT_EQ(added->id, 7U);
 }
 
-TEST(EtcdJson, NonsenseIsAnError) {
+TEST(EtcdJson, MalformedResponsesAreErrors) {
   const char* const kBadStatus[] = {
       "",
       "[]",
@@ -85,7 +85,7 @@ TEST(EtcdJson, NonsenseIsAnError) {
   EXPECT_FALSE(decodeAdded(R"({"member":[]})"));
 }
 
-TEST(EtcdJson, WhatIsTooMuchIsAnError) {
+TEST(EtcdJson, OversizedResponsesAreErrors) {
   std::string many = R"({"members":[)";
   for (int i = 1; i <= 33; ++i) many += fmt::format(R"({}{{"ID":"{}"}})", i > 1 ? "," : "", i);
   EXPECT_FALSE(decodeMembers(many + "]}"));
@@ -96,7 +96,7 @@ TEST(EtcdJson, WhatIsTooMuchIsAnError) {
   EXPECT_FALSE(decodeStatus(std::string(100'000, '[')));
 }
 
-TEST(EtcdJson, RefusalsAreShownShort) {
+TEST(EtcdJson, RefusalsAreReducedToAShortMessage) {
   EXPECT_EQ(decodeRefusal(400, R"({"code":9, "message":"etcdserver: not leader"})"),
             "etcdserver: not leader");
   EXPECT_EQ(decodeRefusal(503, "<html>"), "HTTP 503");
@@ -105,15 +105,15 @@ TEST(EtcdJson, RefusalsAreShownShort) {
             256U);
 }
 
-TEST(EtcdJson, Requests) {
+TEST(EtcdJson, RequestsAreEncodedForTheGateway) {
   EXPECT_EQ(encodeIdRequest(16788246376774201753U), R"({"ID":"16788246376774201753"})");
   EXPECT_EQ(encodeTransferRequest(5), R"({"targetID":"5"})");
   EXPECT_EQ(encodeAddLearnerRequest("http://a\"b:1"),
             R"({"peerURLs":["http://a\"b:1"],"isLearner":true})");
 }
 
-// Whatever is cut or changed in an answer, it is read or refused.
-RC_GTEST_PROP(EtcdJson, BrokenAnswersEndWell, (std::string junk)) {
+// A truncated or corrupted response is either decoded or rejected, and never crashes the agent.
+RC_GTEST_PROP(EtcdJson, CorruptedResponsesNeverCrashTheDecoder, (std::string junk)) {
   std::string body = kStatus;
   const auto at = *rc::gen::inRange<std::size_t>(0, body.size());
   body.replace(at, *rc::gen::inRange<std::size_t>(0, 20), junk);

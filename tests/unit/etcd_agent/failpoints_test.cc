@@ -1,4 +1,4 @@
-// Where the agent dies when a test wants it to; builds without failpoints have none of it.
+// Tests the failpoints at which tests make the agent exit. Other builds do not contain them.
 #ifdef STOWAGE_FAILPOINTS
 
 #include "cmd/etcd-agent/failpoints.h"
@@ -19,7 +19,7 @@ class AgentFailpointsTest : public ::testing::Test {
   void SetUp() override { std::filesystem::remove(file_); }
   void TearDown() override { std::filesystem::remove(file_); }
 
-  // `before`: of whoever asks.
+  // `before` is the caller's prefix for failpoint names, such as "init/".
   std::unique_ptr<EtcdApi> dyingAt(const std::string& call, const std::string& before) {
     auto failpoints = parseFailpoints(call + ":" + file_);
     EXPECT_TRUE(failpoints.has_value()) << call;
@@ -33,7 +33,7 @@ class AgentFailpointsTest : public ::testing::Test {
   int deaths_ = 0;
 };
 
-TEST_F(AgentFailpointsTest, AreReadStrictly) {
+TEST_F(AgentFailpointsTest, MalformedFailpointsAreRejected) {
   const auto parsed = parseFailpoints("promote:/a,init/add:/b");
   ASSERT_TRUE(parsed.has_value());
   EXPECT_THAT(*parsed,
@@ -43,7 +43,7 @@ TEST_F(AgentFailpointsTest, AreReadStrictly) {
     EXPECT_FALSE(parseFailpoints(wrong).has_value()) << wrong;
 }
 
-TEST_F(AgentFailpointsTest, ItDiesOnceEtcdHasDoneIt) {
+TEST_F(AgentFailpointsTest, TheAgentExitsAfterEtcdHasCarriedOutTheCall) {
   const auto etcd = dyingAt("remove", "");
   ASSERT_TRUE(etcd->promote(FakeEtcd::urlOf(0), 2).ok());
   EXPECT_EQ(deaths_, 0);
@@ -52,7 +52,7 @@ TEST_F(AgentFailpointsTest, ItDiesOnceEtcdHasDoneIt) {
   EXPECT_THAT(etcd_->asked, ElementsAre("promote 2", "remove 3"));
 }
 
-TEST_F(AgentFailpointsTest, WhatEtcdRefusesDoesNotCount) {
+TEST_F(AgentFailpointsTest, ACallThatEtcdRefusesDoesNotTrigger) {
   const auto etcd = dyingAt("promote", "");
   etcd_->refuse_next = base::Status(base::Code::kConflict, "not in step");
   EXPECT_FALSE(etcd->promote(FakeEtcd::urlOf(0), 2).ok());
@@ -61,14 +61,14 @@ TEST_F(AgentFailpointsTest, WhatEtcdRefusesDoesNotCount) {
   EXPECT_EQ(deaths_, 0);
 }
 
-TEST_F(AgentFailpointsTest, WhatItMayHaveDoneCounts) {
+TEST_F(AgentFailpointsTest, ACallWithAnUnknownOutcomeTriggers) {
   const auto etcd = dyingAt("remove", "");
   etcd_->refuse_next = base::Status(base::Code::kUnavailable, "the connection was closed");
   EXPECT_FALSE(etcd->remove(FakeEtcd::urlOf(0), 3).ok());
   EXPECT_EQ(deaths_, 1);
 }
 
-TEST_F(AgentFailpointsTest, OnceForEachFile) {
+TEST_F(AgentFailpointsTest, AFailpointTriggersOnlyOncePerMarkerFile) {
   const auto etcd = dyingAt("init/add", "init/");
   EXPECT_TRUE(etcd->addLearner(FakeEtcd::urlOf(0), "http://h3:2380").has_value());
   EXPECT_TRUE(etcd->addLearner(FakeEtcd::urlOf(0), "http://h4:2380").has_value());
@@ -76,7 +76,7 @@ TEST_F(AgentFailpointsTest, OnceForEachFile) {
   EXPECT_TRUE(std::filesystem::exists(file_));
 }
 
-TEST_F(AgentFailpointsTest, WhoAsksCounts) {
+TEST_F(AgentFailpointsTest, AFailpointOfInitDoesNotTriggerForOtherCallers) {
   const auto etcd = dyingAt("init/remove", "");
   EXPECT_TRUE(etcd->remove(FakeEtcd::urlOf(0), 3).ok());
   EXPECT_EQ(deaths_, 0);

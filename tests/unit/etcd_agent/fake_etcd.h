@@ -1,5 +1,5 @@
-// FakeEtcd: an etcd cluster as its members' answers, in memory; what would change it is remembered.
-// Thread safe where it is an EtcdApi; the rest belongs to the test, between calls.
+// FakeEtcd is an in-memory etcd cluster that records the requests that would change it. Its EtcdApi
+// methods are thread safe. The test may use the other members only between calls.
 #pragma once
 
 #include <fmt/format.h>
@@ -23,7 +23,7 @@ class FakeEtcd final : public EtcdApi {
     bool up = true;
   };
 
-  // Members db-0-0, ... with ids 1, ...; the first leads in term 7.
+  // Creates the members db-0-0, db-0-1, ... with the IDs 1, 2, ... The first leads in term 7.
   explicit FakeEtcd(int count) {
     for (int i = 0; i < count; ++i) add(i);
   }
@@ -67,7 +67,7 @@ class FakeEtcd final : public EtcdApi {
     return one.member;
   }
   base::Status promote(const std::string& url, std::uint64_t id) override {
-    // etcd-io/etcd#20757: a follower does not come to an end with it where etcd has users.
+    // If etcd has users, a follower never completes a promotion (etcd-io/etcd#20757).
     if (const auto asked_one = status(url); !asked_one || asked_one->leader != asked_one->member)
       return {base::Code::kUnavailable, url + ": no complete answer in time"};
     return change(url, fmt::format("promote {}", id),
@@ -83,9 +83,9 @@ class FakeEtcd final : public EtcdApi {
   }
 
   std::map<std::uint64_t, One> cluster;
-  std::vector<std::string> asked;           // what changes something
-  std::optional<base::Status> refuse_next;  // the next change
-  bool transfers = true;                    // a leadership that is given is taken
+  std::vector<std::string> asked;           // the requests that change the cluster
+  std::optional<base::Status> refuse_next;  // if set, the next change fails with it
+  bool transfers = true;                    // whether leadership transfers take effect
   std::uint64_t next_id = 100;
 
  private:

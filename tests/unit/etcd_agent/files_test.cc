@@ -1,4 +1,4 @@
-// The data directory, etcd's configuration, and the status for other agents.
+// Tests the data directory, etcd's configuration, and the status that other agents read.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -38,7 +38,7 @@ class EtcdDataDirTest : public ::testing::Test {
 TEST_F(EtcdDataDirTest, ReportsItsState) {
   DataDir folder(path_);
   EXPECT_EQ(folder.read()->state, DataDirState::kEmpty);
-  touch("member/snap/db");  // etcd died before its log was there
+  touch("member/snap/db");  // etcd crashed before it had created its log
   fs::create_directories(path_ / "member/wal");
   EXPECT_EQ(folder.read()->state, DataDirState::kEmpty);
   ASSERT_TRUE(folder.markReady().ok());
@@ -94,7 +94,7 @@ const EtcdConfig kConfig{"db-0-1",
                          {{"db-0-0", "http://h0:2380"}, {"db-0-1", "http://h1:2380"}},
                          true};
 
-TEST(EtcdConfigFile, HasTheUsersPartAndOurs) {
+TEST(EtcdConfigFile, CombinesTheUsersSettingsWithTheAgents) {
   const auto text =
       renderEtcdConfig("quota-backend-bytes: 5\n# a comment: name\nlog-level: warn", kConfig);
   ASSERT_TRUE(text) << text.error().message();
@@ -111,14 +111,14 @@ TEST(EtcdConfigFile, HasTheUsersPartAndOurs) {
   EXPECT_THAT(*renderEtcdConfig("", joins), HasSubstr("initial-cluster-state: \"existing\"\n"));
 }
 
-TEST(EtcdConfigFile, WhatTheAgentSetsCannotBeSet) {
+TEST(EtcdConfigFile, UsersCannotOverrideTheAgentsSettings) {
   for (const char* base : {"name: x", "a: 1\n\"data-dir\": x", "'initial-cluster' : x", "{name: x}",
                            "wal-dir: /wal", "force-new-cluster: true"})
     EXPECT_FALSE(renderEtcdConfig(base, kConfig)) << base;
   EXPECT_TRUE(renderEtcdConfig("peer-transport-security:\n  name: x\n", kConfig));
 }
 
-TEST(EtcdConfigFile, AnAddressForProbesIsTheAgentsOrTheUsers) {
+TEST(EtcdConfigFile, TheMetricsUrlComesFromTheAgentOrTheUserButNotBoth) {
   const std::string users = "listen-metrics-urls: http://0.0.0.0:9\n";
   EXPECT_THAT(*renderEtcdConfig(users, kConfig), HasSubstr(users));
   EtcdConfig config = kConfig;
@@ -142,7 +142,7 @@ TEST(EtcdConfigFile, ALearnerGetsAllMembers) {
                         "db-0-1=http://h1:2380\""));
 }
 
-TEST(EtcdPeerStatus, IsReadAsItIsWritten) {
+TEST(EtcdPeerStatus, SurvivesEncodingAndDecodingAndRejectsMalformedInput) {
   for (const DataDirState state :
        {DataDirState::kEmpty, DataDirState::kReady, DataDirState::kJoining, DataDirState::kMember,
         DataDirState::kCopy, DataDirState::kSnapshot}) {
@@ -166,7 +166,7 @@ std::variant<Options, program::EarlyExit> parse(std::vector<const char*> words) 
   return parseOptions(static_cast<int>(words.size()), words.data());
 }
 
-TEST(EtcdAgentOptions, SayWhatIsMissing) {
+TEST(EtcdAgentOptions, ErrorsNameTheMissingOrInvalidFlag) {
   const auto exitOf = [](const std::vector<const char*>& words) {
     auto parsed = parse(words);
     auto* exit = std::get_if<program::EarlyExit>(&parsed);
@@ -183,7 +183,7 @@ TEST(EtcdAgentOptions, SayWhatIsMissing) {
   EXPECT_THAT(exitOf({"init", "--help"}), HasSubstr("0 Before etcd starts"));
 }
 
-TEST(EtcdAgentOptions, AddressesOfAllForms) {
+TEST(EtcdAgentOptions, TheListenAddressAcceptsIpv4Ipv6AndAnEmptyHost) {
   Options options;
   const auto at = [&](const std::string& text) {
     options.listen = text;

@@ -1,4 +1,4 @@
-// Init against other members in memory: what it does, in which order, and that it may be killed at
+// Tests Init against in-memory members: what it does, in which order, and that it may be killed at
 // any point.
 #include "cmd/etcd-agent/init.h"
 
@@ -91,30 +91,30 @@ TEST_F(EtcdInitTest, InitialMembersBootstrapInTwoSteps) {
   EXPECT_THAT(config(), HasSubstr("initial-cluster-state: \"new\""));
   EXPECT_THAT(config(),
               HasSubstr("\"db-0-0=http://h0:2380,db-0-1=http://h1:2380,db-0-2=http://h2:2380\""));
-  // Again, after a crash before etcd ran.
+  // Init runs again after a crash before etcd started.
   fs::remove(path_ / "etcd.yaml");
   EXPECT_TRUE(run(1).ok());
   EXPECT_THAT(config(), HasSubstr("\"new\""));
-  // And once it has run.
+  // After etcd has run, the configuration refers to an existing cluster.
   etcdHasRun();
   EXPECT_TRUE(run(1).ok());
   EXPECT_THAT(config(), HasSubstr("\"existing\""));
   EXPECT_THAT(etcd_.asked, IsEmpty());
 }
 
-TEST_F(EtcdInitTest, AnotherJoinsAsALearner) {
+TEST_F(EtcdInitTest, AnAddedMemberJoinsAsALearner) {
   for (int i = 0; i < 3; ++i) peer_client_.say(i, DataDirState::kMember);
   EXPECT_TRUE(run(3, std::chrono::seconds(10)).ok());
   EXPECT_THAT(etcd_.asked, ElementsAre("add http://h3:2380"));
   EXPECT_EQ(data_dir_.read()->learner_id, 100U);
   EXPECT_THAT(config(), HasSubstr("\"existing\""));
   EXPECT_THAT(config(), HasSubstr("db-0-2=http://h2:2380,db-0-3=http://h3:2380\""));
-  // Once more: it is the same learner.
+  // A second run keeps the same learner.
   EXPECT_TRUE(run(3).ok());
   EXPECT_EQ(etcd_.asked.size(), 1U);
 }
 
-TEST_F(EtcdInitTest, ALostStateAddsAnotherLearner) {
+TEST_F(EtcdInitTest, ALearnerThatLostItsDataIsRemovedAndAddedAgain) {
   for (int i = 0; i < 3; ++i) peer_client_.say(i, DataDirState::kMember);
   ASSERT_TRUE(run(3, std::chrono::seconds(10)).ok());
   fs::remove_all(path_ / "data/member");
@@ -132,7 +132,7 @@ TEST_F(EtcdInitTest, AnInitialMemberWithoutItsVolumeJoinsAsALearner) {
   EXPECT_THAT(etcd_.asked, ElementsAre("remove 1", "add http://h0:2380"));
 }
 
-TEST_F(EtcdInitTest, ARefusalOfEtcdIsRepeated) {
+TEST_F(EtcdInitTest, ARequestThatEtcdRefusesIsRetried) {
   for (int i = 0; i < 3; ++i) peer_client_.say(i, DataDirState::kMember);
   etcd_.refuse_next = base::Status(base::Code::kConflict, "too many learner members in cluster");
   EXPECT_TRUE(run(3, std::chrono::seconds(10)).ok());

@@ -8,7 +8,7 @@
 namespace stowage::etcd_agent {
 namespace {
 
-TEST(EtcdAgentOptions, OnlyMembersAddUpWhenAFlagIsRepeated) {
+TEST(EtcdAgentOptions, RepeatedMemberFlagsAccumulateWhileOtherFlagsKeepTheLastValue) {
   const std::vector<const char*> arguments = {
       "stowage-etcd-agent", "--name=etcd-0",     "--insecure-any-token",    "--member=a=10.0.0.1",
       "--member",           "b=10.0.0.2",        "--etcd-client-port=2379", "--peer-domain=x",

@@ -110,7 +110,7 @@ class HookAccessTest : public ::testing::Test {
     all.merge_patch(changes);
     return all;
   }
-  // The user, "invalid", or the error.
+  // Returns the token's user, "invalid", or the error message.
   std::string owner(const std::string& token) {
     const auto who = access_.authenticate(token, {});
     return !who ? who.error().message() : *who ? (*who)->user : "invalid";
@@ -136,7 +136,7 @@ TEST_F(HookAccessTest, EveryAlgorithmOfKubernetesIsVerified) {
   EXPECT_EQ(reads_, 1);
 }
 
-TEST_F(HookAccessTest, EveryClaimCounts) {
+TEST_F(HookAccessTest, AudienceTimesAndSubjectAreAllChecked) {
   EXPECT_EQ(owner(issuer_.sign(claims({{"aud", "stowage-hooks.ns"}}))), kOperator);
   EXPECT_EQ(owner(issuer_.sign(claims({{"nbf", now() + 30}}))), kOperator) << "clocks differ";
   for (const Json& change : std::vector<Json>{{{"aud", Json::array({"stowage-hooks.ns2"})}},
@@ -150,7 +150,7 @@ TEST_F(HookAccessTest, EveryClaimCounts) {
   }
 }
 
-TEST_F(HookAccessTest, OnlyWhatTheKeySignedIsValid) {
+TEST_F(HookAccessTest, OnlyTokensSignedWithAKnownKeyAreValid) {
   const std::string token = issuer_.sign(claims());
   const std::string other = issuer_.sign(claims({{"sub", "other"}}));
   const std::string content = token.substr(0, token.rfind('.'));
@@ -187,7 +187,7 @@ TEST_F(HookAccessTest, ANewKeyIsReadAndARemovedOneForgotten) {
   EXPECT_EQ(owner(old_token), "invalid");
 }
 
-TEST_F(HookAccessTest, KnownKeysOutlastAnOutage) {
+TEST_F(HookAccessTest, KnownKeysAreUsedWhileTheApiServerIsDown) {
   const Json keys = std::exchange(keys_, nullptr);
   EXPECT_THAT(owner(issuer_.sign(claims())), HasSubstr("/openid/v1/jwks: down"));
   keys_ = keys;
@@ -208,7 +208,7 @@ TEST_F(HookAccessTest, TheFallbackIsAskedOnlyWithoutKeys) {
   EXPECT_TRUE(HookAccess(with_fallback, clock_).authenticate(expired, {})->has_value());
 }
 
-TEST(KeySet, WithoutAUsableKeyIsAnError) {
+TEST(KeySet, ParsingFailsWithoutAUsableKey) {
   for (const char* text : {"", "[]", R"({"keys":7})", R"({"keys":[null,{"kty":"RSA"}]})",
                            R"({"keys":[{"kty":"EC","crv":"P-256","x":"AQ","y":"AQ"}]})"}) {
     EXPECT_FALSE(parseKeySet(text).has_value()) << text;

@@ -1,4 +1,4 @@
-// What is asked of agents, and what is made of their answers.
+// Tests the requests to agents, and how their responses are interpreted.
 #include "cmd/operator/hooks/agent_client.h"
 
 #include <gmock/gmock.h>
@@ -101,7 +101,7 @@ TEST_F(AgentClientTest, APodWithoutAnAddressOrAnAgentIsAFailure) {
   EXPECT_THAT(ask().message, HasSubstr("no address yet"));
 }
 
-TEST_F(AgentClientTest, CallsCarryATokenOfThePodsNamespaceAndATokenThatWasRefusedGoes) {
+TEST_F(AgentClientTest, CallsCarryATokenForThePodsNamespaceAndARefusedTokenIsReplaced) {
   std::vector<std::string> seen;
   server_.onRequest([&](const ReceivedRequest& request, Reply& reply) {
     seen.push_back(request.header("authorization"));
@@ -146,10 +146,10 @@ TEST_F(AgentClientTest, ASlowAgentDelaysNoOtherNamespace) {
   EXPECT_EQ(calls, 4);
 }
 
-TEST_F(AgentClientTest, EndlessAnswersAreCut) {
+TEST_F(AgentClientTest, OversizedResponsesAreRejected) {
   server_.onRequest(answerJson(200, std::string(100'000, ' ')));
   EXPECT_FALSE(client_.role(pod_, hook_).has_value());
-  // Nor does what is no body fill the memory.
+  // An endless chunk header must not fill the memory either.
   server_.onRequest([](const ReceivedRequest&, Reply& reply) {
     reply.raw("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1;");
     if (reply.raw(std::string(1 << 20, 'a'))) reply.waitForClientToClose();
@@ -159,7 +159,7 @@ TEST_F(AgentClientTest, EndlessAnswersAreCut) {
   EXPECT_EQ(endless.error().code(), base::Code::kUnavailable) << endless.error().message();
 }
 
-// Found by reading: each of an agent's nine hundred codes made a series.
+// Otherwise an agent could create a metric series for each of 900 status codes.
 TEST_F(AgentClientTest, UnusualCodesAreCountedByTheirClass) {
   testing::RecordingMetricSink metrics;
   AgentClient client(tokens_, {1, 1}, {1, 0}, metrics, client_clock_, {});
@@ -185,7 +185,7 @@ class RoleProberTest : public AgentClientTest {
   }
   ~RoleProberTest() override { prober_.stop(); }
 
-  // Asks the pod once, and waits until it has been asked.
+  // Queues one probe of the pod, and waits until it has finished.
   void probe() {
     const int before = asked_;
     prober_.add("ns/db-0-1");
@@ -194,7 +194,7 @@ class RoleProberTest : public AgentClientTest {
         was_asked_.wait_for(lock, std::chrono::seconds(10), [&] { return looked_ > before; }));
     asked_ = looked_;
     lock.unlock();
-    // Looked up is not asked yet: the next look comes after this one is done.
+    // The pod has been looked up, but its probe may still be running.
     while (prober_.busy()) std::this_thread::yield();
   }
 
@@ -223,7 +223,7 @@ class RoleProberTest : public AgentClientTest {
                      metrics_};
 };
 
-TEST_F(RoleProberTest, RemembersRolesAndNeverGoesBackInTerms) {
+TEST_F(RoleProberTest, RemembersRolesAndIgnoresAnOlderTerm) {
   server_.enqueue(answerJson(200, R"({"role":"leader","term":5})"));
   server_.enqueue(answerJson(200, R"({"role":"follower","term":4})"));
   server_.enqueue(answerJson(200, R"({"role":"follower","term":6})"));
@@ -291,7 +291,7 @@ TEST_F(RoleProberTest, FailuresAreCountedByTheirReason) {
   probe();
   EXPECT_THAT(metrics_.render(), failed("answer", 2));
   server_.onRequest([&](const ReceivedRequest&, Reply& reply) {
-    // The next has no token to show.
+    // The next probe will fail to get a token.
     api_.otherwise([](const auto&, const auto&) -> testing::ScriptedApiClient::Answer {
       return tl::make_unexpected(testing::apiError(403, "Forbidden", "no serviceaccounts/token"));
     });
@@ -303,7 +303,7 @@ TEST_F(RoleProberTest, FailuresAreCountedByTheirReason) {
   EXPECT_THAT(metrics_.render(), AllOf(failed("answer", 3), failed("token", 1)));
 }
 
-TEST_F(RoleProberTest, TheAgentsWordsSayWhyItsRoleIsUnknown) {
+TEST_F(RoleProberTest, TheAgentsMessageExplainsWhyItsRoleIsUnknown) {
   group_.spec.role_probe.failure_threshold = 1;
   server_.enqueue(answerJson(503, R"({"message":"cannot start cli"})"));
   server_.enqueue(answerJson(200, R"({"role":"leader"})"));
@@ -316,7 +316,8 @@ TEST_F(RoleProberTest, TheAgentsWordsSayWhyItsRoleIsUnknown) {
 TEST_F(RoleProberTest, AMemberThatIsNotProbedKeepsItsRole) {
   group_.spec.role_probe.failure_threshold = 1;
   server_.onRequest([&](const ReceivedRequest&, Reply& reply) {
-    client_clock_.advance(std::chrono::seconds(2));  // slow; and none of such a namespace is asked
+    // A slow answer makes the client skip further probes in this namespace.
+    client_clock_.advance(std::chrono::seconds(2));
     reply.json(200, R"({"role":"leader","term":5})");
   });
   probe();
@@ -324,7 +325,7 @@ TEST_F(RoleProberTest, AMemberThatIsNotProbedKeepsItsRole) {
   probe();
   EXPECT_EQ(server_.requests().size(), 1U);
   EXPECT_EQ(prober_.roleOf("u1")->role, "leader");
-  // Those that were not asked took no time.
+  // Skipped probes are not counted in the duration metric.
   EXPECT_THAT(metrics_.render(), HasSubstr("stowage_role_probe_duration_seconds_count 1\n"));
   client_clock_.advance(std::chrono::seconds(60));
   ASSERT_TRUE(server_.waitForRequests(2, std::chrono::seconds(10)));
@@ -402,7 +403,7 @@ TEST_F(ShardProbes, AMemberIsCutOffUntilAnotherAnswersBetweenTwoOfItsFailures) {
   EXPECT_EQ(prober_.roleOf("ns/0")->role, "");
 }
 
-TEST_F(ShardProbes, MembersThatHangTakeNoTurnFromOneThatAnswers) {
+TEST_F(ShardProbes, HangingMembersDoNotDelayTheProbeOfOneThatAnswers) {
   constexpr std::size_t kHanging = RoleProber::kTurns.slow_of_one + 4;
   server_.onRequest(answerJson(200, R"({"role":"leader"})"));
   others_.onRequest([](const ReceivedRequest&, Reply& reply) {
@@ -423,7 +424,7 @@ TEST_F(ShardProbes, MembersThatHangTakeNoTurnFromOneThatAnswers) {
   EXPECT_TRUE(server_.waitForRequests(1, std::chrono::seconds(60)));
 }
 
-TEST_F(ShardProbes, StowageAgentHoldsTheProbesOfAMemberThatMayTakeOver) {
+TEST_F(ShardProbes, AProbeWaitsForARoleChangeIfTheMemberMayTakeOver) {
   server_.onRequest(answerJson(200, R"({"role":"follower"})"));
   probe("ns/0");
   switches_over_ = true;

@@ -1,4 +1,4 @@
-// What the reconciler's calls are on the wire.
+// Tests the HTTP requests that the reconciler's calls produce.
 #include "cmd/operator/api_objects.h"
 
 #include <gmock/gmock.h>
@@ -27,7 +27,7 @@ class ApiObjectsTest : public ::testing::Test {
   ApiObjects objects_{api_, {}};
 };
 
-TEST_F(ApiObjectsTest, CreationsHaveTheirTypeAndDryRunsTheirParameter) {
+TEST_F(ApiObjectsTest, CreationsSendTheirKindAndDryRunsSendTheirParameter) {
   api_.answer("{}").answer("{}");
   EXPECT_TRUE(objects_.create({Resource::kBudgets, "ns", "db-0"}, "{}", DryRun::kNo).ok());
   EXPECT_EQ(
@@ -53,7 +53,7 @@ TEST_F(ApiObjectsTest, DeletionsAndEvictionsHavePreconditions) {
             (Json{{"uid", "u1"}, {"resourceVersion", "42"}}));
 }
 
-TEST_F(ApiObjectsTest, ErrorsKeepWhatDecides) {
+TEST_F(ApiObjectsTest, ErrorsKeepTheirCodeAndMessage) {
   k8sclient::ApiError by_budget = apiError(429, "TooManyRequests", "budget");
   by_budget.causes = {"DisruptionBudget"};
   api_.fail(by_budget).fail(testing::unreachable());
@@ -64,7 +64,7 @@ TEST_F(ApiObjectsTest, ErrorsKeepWhatDecides) {
   EXPECT_EQ(line(), "GET /api/v1/nodes/n");
 }
 
-TEST_F(ApiObjectsTest, AnOverloadedServerDoesNotCountAsABudget) {
+TEST_F(ApiObjectsTest, AnOverloadedServerIsNotMistakenForABudgetRefusal) {
   api_.fail(apiError(429, "TooManyRequests", "too many requests, please try again later"));
   EXPECT_EQ(objects_.evict({Resource::kPods, "ns", "db-0-0"}, {}).code, base::Code::kUnavailable);
 }
@@ -77,7 +77,8 @@ TEST_F(ApiObjectsTest, AnEvictionIsNotRepeatedByTheClient) {
   EXPECT_TRUE(api_.calls().back().honours_retry_after);
 }
 
-// As kube-apiserver 1.36 answers; tests/integration/client asks it.
+// The error is that of kube-apiserver 1.36. tests/integration/client checks it against a real
+// server.
 TEST_F(ApiObjectsTest, APatchForAnObjectThatWasCreatedAgainIsAConflict) {
   api_.fail(apiError(422, "Invalid",
                      "Pod \"db-0-0\" is invalid: metadata.uid: Invalid value: \"u1\": field is "
@@ -88,7 +89,7 @@ TEST_F(ApiObjectsTest, APatchForAnObjectThatWasCreatedAgainIsAConflict) {
   EXPECT_EQ(objects_.patch(pod, "", "{}").code, base::Code::kInvalidArgument);
 }
 
-TEST(OperatorOptions, DefaultsFlagsAndErrors) {
+TEST(OperatorOptions, ParsesFlagsWithDefaultsAndRejectsInvalidOnes) {
   const auto parse = [](std::vector<const char*> argv) {
     argv.insert(argv.begin(), "stowage-operator");
     return parseOptions(static_cast<int>(argv.size()), argv.data());

@@ -11,7 +11,7 @@ std::shared_ptr<const kubeapi::Node> nodeIn(const char* zone) {
   return node;
 }
 
-TEST(DomainCounts, CountsValuesAndCountsAgainAfterSomeTime) {
+TEST(DomainCounts, CountsDistinctLabelValuesAndRecountsAfterTheCacheExpires) {
   base::ManualClock clock;
   DomainCounts counts(clock);
   DomainCounts::Nodes nodes = {nodeIn("a"), nodeIn("b"), nodeIn("a"), nodeIn("")};
@@ -39,18 +39,18 @@ TEST(DomainCounts, ANodeThatChangesItsDomainIsCountedAtOnce) {
     return nodes;
   };
   const base::Symbol zone("zone");
-  EXPECT_TRUE(counts.changed(nullptr, nodeIn("b").get()).empty());  // nobody asks
+  EXPECT_TRUE(counts.changed(nullptr, nodeIn("b").get()).empty());  // no key has been counted yet
   EXPECT_EQ(counts.count(zone, look), 1);
   EXPECT_EQ(counts.changed(nodeIn("").get(), nodeIn("b").get()), std::vector{zone});
   nodes[1] = nodeIn("b");
   EXPECT_EQ(counts.count(zone, look), 2);
-  // Nobody counts for what nodes say all the time.
+  // A node update that keeps the label causes no recount.
   EXPECT_TRUE(counts.changed(nodes[1].get(), nodeIn("b").get()).empty());
   EXPECT_EQ(counts.count(zone, look), 2);
   EXPECT_EQ(looks, 2);
   EXPECT_EQ(counts.changed(nodes[1].get(), nullptr), std::vector{zone});
   nodes.pop_back();
-  // Another node, while nodes are being counted.
+  // A node that is added during the count invalidates the result.
   EXPECT_EQ(counts.count(zone,
                          [&] {
                            counts.changed(nullptr, nodeIn("c").get());

@@ -1,4 +1,4 @@
-// Where the operator dies when a test wants it to; builds without failpoints have none of it.
+// Tests the failpoints at which tests make the operator exit. Other builds do not contain them.
 #ifdef STOWAGE_FAILPOINTS
 
 #include "cmd/operator/failpoints.h"
@@ -38,7 +38,7 @@ class FailpointsTest : public ::testing::Test {
   statefulgroup::Answer evict(const char* pod) {
     return failpoints_->objects().evict({Resource::kPods, "ns", pod}, {});
   }
-  // The agent of db-0-2, which answers so.
+  // Calls a hook of db-0-2, whose agent responds with `answer`.
   void ask(statefulgroup::HookCaller& hooks, HookVerb verb, HookAnswer::Kind answer) {
     kubeapi::MemberPod pod;
     pod.meta.name = base::Symbol("db-0-2");
@@ -53,7 +53,7 @@ class FailpointsTest : public ::testing::Test {
   int deaths_ = 0;
 };
 
-TEST_F(FailpointsTest, AreReadStrictly) {
+TEST_F(FailpointsTest, MalformedFailpointsAreRejected) {
   const auto parsed = parseFailpoint("before:delete/pods/db-0-1:2");
   ASSERT_TRUE(parsed.has_value());
   EXPECT_TRUE(parsed->before);
@@ -64,7 +64,7 @@ TEST_F(FailpointsTest, AreReadStrictly) {
     EXPECT_FALSE(parseFailpoint(wrong).has_value()) << wrong;
 }
 
-TEST_F(FailpointsTest, AfterCountsWhatWasTaken) {
+TEST_F(FailpointsTest, AnAfterFailpointCountsOnlySuccessfulCalls) {
   api_.answer("{}").fail(apiError(429, "TooManyRequests", "budget")).answer("{}").answer("{}");
   at("after:evict/pods:2");
   EXPECT_TRUE(evict("db-0-0").ok());
@@ -76,7 +76,7 @@ TEST_F(FailpointsTest, AfterCountsWhatWasTaken) {
   EXPECT_EQ(deaths_, 1);
 }
 
-TEST_F(FailpointsTest, BeforeComesFirstAndMayBeAboutOneObject) {
+TEST_F(FailpointsTest, ABeforeFailpointCanNameOneObject) {
   api_.answer("{}").answer("{}");
   at("before:evict/pods/db-0-1:1");
   EXPECT_TRUE(evict("db-0-0").ok());
@@ -97,7 +97,7 @@ TEST_F(FailpointsTest, DryRunsAndOtherCallsDoNotCount) {
   EXPECT_EQ(deaths_, 1);
 }
 
-TEST_F(FailpointsTest, AgentsCountToo) {
+TEST_F(FailpointsTest, AnAskFailpointCountsHookCallsThatDidNotFail) {
   statefulgroup::HookCaller& hooks = at("after:ask/leave/db-0-2:1").hooks();
   ask(hooks, HookVerb::kLeave, HookAnswer::Kind::kFailed);
   EXPECT_EQ(deaths_, 0);
@@ -105,7 +105,7 @@ TEST_F(FailpointsTest, AgentsCountToo) {
   EXPECT_EQ(deaths_, 1);
 }
 
-TEST_F(FailpointsTest, DoneIsMoreThanAsked) {
+TEST_F(FailpointsTest, ADoneFailpointCountsOnlyCompletedHooks) {
   statefulgroup::HookCaller& hooks = at("after:done/join:1").hooks();
   ask(hooks, HookVerb::kJoin, HookAnswer::Kind::kWorking);
   EXPECT_EQ(deaths_, 0);

@@ -1,4 +1,4 @@
-// What reconciles read, and which groups a change reports.
+// Tests what a reconcile reads from the caches, and which groups a change requeues.
 #include "cmd/operator/group_caches.h"
 
 #include <gmock/gmock.h>
@@ -24,7 +24,8 @@ using ::testing::ElementsAre;
 using ::testing::UnorderedElementsAre;
 using namespace std::chrono_literals;
 
-// An API server of watches alone: what each resource begins with, and what happens then.
+// A fake API server that serves only watches: the initial objects of each resource, then its
+// events.
 class WatchedApi final : public k8sclient::ApiClient {
  public:
   void begin(const std::string& plural, const Json& object) { push(plural, "ADDED", object); }
@@ -34,13 +35,14 @@ class WatchedApi final : public k8sclient::ApiClient {
     lines_[plural].push_back(Json{{"type", type}, {"object", object}}.dump() + "\n");
     more_.notify_all();
   }
-  // All that it has now is its first list.
+  // Ends the initial list of the resource.
   void listed(const std::string& plural) {
     push(plural, "BOOKMARK",
          {{"metadata", {{"annotations", {{"k8s.io/initial-events-end", "true"}}}}}});
   }
 
-  // From now on a stopped watch ends only once `leavers` of them are stopped, or after a while.
+  // Makes each stopped watch wait until `leavers` watches have been stopped, or five seconds have
+  // passed.
   void leaveTogether(std::size_t leavers) {
     const std::scoped_lock lock(mutex_);
     leavers_ = leavers;
@@ -118,7 +120,8 @@ class GroupCachesTest : public ::testing::Test {
     made["status"]["conditions"] = {{{"type", "Ready"}, {"status", ready}}};
     return made;
   }
-  // Groups a and b of ns and c of another namespace; a has two pods, b one.
+  // Creates the groups a and b in "ns", and c in another namespace. Group a has two pods, and b has
+  // one.
   void begin() {
     api_.begin("statefulgroups", group("a", 1));
     api_.begin("statefulgroups", group("b", 1));
@@ -148,7 +151,7 @@ class GroupCachesTest : public ::testing::Test {
     reported_.clear();
     pods_.clear();
   }
-  // Waits for it, and forgets it.
+  // Waits until the requeued groups match, then clears them.
   template <typename Matcher>
   void expectReported(const Matcher& matcher) {
     EXPECT_TRUE(testing::waitFor([&] { return ::testing::Matches(matcher)(reported()); }, 5s))
@@ -188,7 +191,7 @@ TEST_F(GroupCachesTest, NothingIsSyncedBeforeItsFirstListIsComplete) {
   EXPECT_EQ(caches_.synced("bananas").code(), base::Code::kNotFound);
 }
 
-// One that takes long to end does not hold up the others.
+// A watch that is slow to stop must not delay the others.
 TEST_F(GroupCachesTest, AllWatchesAreStoppedAtOnce) {
   begin();
   api_.leaveTogether(caches_.resources().size());
@@ -228,7 +231,7 @@ TEST_F(GroupCachesTest, StatusWritesOfTheOperatorRequeueNothing) {
   expectReported(ElementsAre("ns/b"));
 }
 
-// Whether they are asked for their roles may be what has changed.
+// The new spec may have enabled the role probe.
 TEST_F(GroupCachesTest, ANewSpecProbesTheRolesOfAllPods) {
   begin();
   api_.push("statefulgroups", "MODIFIED", group("a", 2));
@@ -236,12 +239,13 @@ TEST_F(GroupCachesTest, ANewSpecProbesTheRolesOfAllPods) {
   EXPECT_THAT(pods(), UnorderedElementsAre("ns/a-0-0", "ns/a-0-1"));
 }
 
-// The operator writes the role into a label: asking again because of that would never end.
+// The operator writes the role into a label, so probing after a label change would loop forever.
 TEST_F(GroupCachesTest, APodIsProbedAgainWhenItsStatusChangesAndNotItsLabels) {
   begin();
   Json changed = pod("a-0-1", "a", "n1");
   const auto expectAsked = [&] {
-    // A pod that an earlier event of the same watch reports is reported by now, too.
+    // The watch delivers events in order. If the label change caused a probe, it would be reported
+    // first.
     Json written = pod("a-0-0", "a", "n0");
     written["metadata"]["labels"]["stowage.dev/role"] = "leader";
     api_.push("pods", "MODIFIED", written);
@@ -262,7 +266,7 @@ TEST_F(GroupCachesTest, APodIsProbedAgainWhenItsStatusChangesAndNotItsLabels) {
   EXPECT_TRUE(testing::waitFor([&] { return pods().contains("ns/a-0-1"); }, 5s));
 }
 
-// Their agents were not asked while there was no group.
+// Their agents were not probed while the group did not exist.
 TEST_F(GroupCachesTest, PodsOfAGroupThatIsCreatedAgainAreProbedAgain) {
   begin();
   api_.push("statefulgroups", "DELETED", group("a", 1));
@@ -290,7 +294,7 @@ TEST_F(GroupCachesTest, ARelabelledBudgetRequeuesTheGroupsThatItConcernedBefore)
   expectReported(UnorderedElementsAre("ns/a", "ns/b"));
 }
 
-TEST_F(GroupCachesTest, ASilentNodeRequeuesTheGroupsOnIt) {
+TEST_F(GroupCachesTest, AnUnreachableNodeRequeuesTheGroupsOnIt) {
   begin();
   Json beat = node("n1", "True");
   beat["metadata"]["annotations"] = {{"beat", "2"}};
@@ -306,7 +310,7 @@ TEST_F(GroupCachesTest, ASilentNodeRequeuesTheGroupsOnIt) {
             ObservedNode::State::kFenced);
 }
 
-// Domains are counted again at once, not with the next resync.
+// Domains are counted again at once, without waiting for the next resync.
 TEST_F(GroupCachesTest, ANodeInAnotherDomainRequeuesGroupsOnItAndUnspreadOnes) {
   const auto in = [](Json one, const char* zone) {
     one["metadata"]["labels"]["topology.kubernetes.io/zone"] = zone;
@@ -329,7 +333,7 @@ TEST_F(GroupCachesTest, ANodeInAnotherDomainRequeuesGroupsOnItAndUnspreadOnes) {
   api_.push("nodes", "MODIFIED", in(node("n1", "True"), "a"));
   expectReported(UnorderedElementsAre("ns/a", "ns/b", "other/c"));
   EXPECT_EQ(caches_.observe("other", "c")->domains.at(zone), 1);
-  // A heartbeat, and a label that no group reads.
+  // Neither a heartbeat nor a label that no group reads requeues a group.
   Json beat = in(node("n1", "True"), "a");
   beat["status"]["conditions"][0]["lastHeartbeatTime"] = "2026-01-01T00:00:10Z";
   api_.push("nodes", "MODIFIED", beat);

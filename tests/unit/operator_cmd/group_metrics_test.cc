@@ -22,7 +22,7 @@ TEST(GroupMetrics, FollowCreatedAndDeletedGroups) {
   group->status.shards[0].available = 5;
   group->status.shards[0].available_voters = 5;
   group->status.shards[0].min_healthy = 2;
-  group->status.shards[1].available = 4;  // three of them learners
+  group->status.shards[1].available = 4;  // three of them are learners
   group->status.shards[1].available_voters = 1;
   group->status.shards[1].min_healthy = 2;
   group->status.unhealthy_replicas.resize(2);
@@ -55,11 +55,11 @@ TEST(GroupMetrics, FollowCreatedAndDeletedGroups) {
   EXPECT_THAT(text, HasSubstr(time("stowage_time_below_floor_seconds_total", "voluntary", "0")));
   EXPECT_THAT(text, HasSubstr(time("stowage_time_below_floor_seconds_total", "involuntary", "4")));
   EXPECT_THAT(text, Not(HasSubstr("gone")));
-  // What is used again waits for nobody.
+  // Without membership hooks, retained claims are reused, so they do not count as quarantined.
   group->spec.membership.mode = kubeapi::group::HookMode::kNone;
   EXPECT_THAT(registry.render(),
               HasSubstr("stowage_claims_quarantined{group=\"db\",namespace=\"shop\"} 0\n"));
-  // Of a status that an older operator wrote nobody can tell.
+  // An older operator wrote no availableVoters, so the metric uses the available members.
   group->status.shards[1].available_voters.reset();
   EXPECT_THAT(registry.render(),
               HasSubstr("stowage_shard_headroom_min{group=\"db\",namespace=\"shop\"} 3\n"));
@@ -75,11 +75,11 @@ TEST(GroupMetrics, FollowCreatedAndDeletedGroups) {
                 HasSubstr(fmt::format(
                     "stowage_group_skewed{{group=\"db\",namespace=\"shop\"}} {}\n", value)));
   }
-  // A group that comes up has lost nothing.
+  // A group that is still forming has no headroom series.
   group->status.conditions[0].reason = "Forming";
   EXPECT_THAT(registry.render(), Not(HasSubstr("stowage_shard_headroom_min{")));
   group->status.conditions[0].reason = "QuorumLost";
-  // Pods that are meant to be gone are missed by nobody.
+  // Neither has a hibernated or deleted group, whose pods are meant to be gone.
   group->spec.run_policy = kubeapi::group::RunPolicy::kHibernated;
   EXPECT_THAT(registry.render(), Not(HasSubstr("stowage_shard_headroom_min{")));
   group->spec.run_policy = kubeapi::group::RunPolicy::kRunning;
@@ -109,7 +109,8 @@ TEST(GroupMetrics, AnAddedShardLacksHeadroomOnlyAfterALoss) {
   EXPECT_THAT(registry.render(), HasSubstr(headroom + "-2\n"));
 }
 
-// Of a paused group nobody knows whether its template would be taken: no alert is to come of it.
+// For a paused group, it is unknown whether the template would be accepted. That must not fire an
+// alert.
 TEST(GroupMetrics, UnknownValuesAreAbsent) {
   auto group = std::make_shared<kubeapi::StatefulGroup>();
   group->status.conditions = {{"TemplateValid", "False", "Rejected", "", {}, 1},
@@ -141,7 +142,7 @@ std::string degradedSeries(const std::string& ns, const std::string& name, int v
       value);
 }
 
-// Two thousand groups have more than two thousand conditions.
+// The series limit applies to groups, although each group has several condition series.
 TEST(GroupMetrics, EveryGroupHasAllItsSeriesUpToTheLimitOfGroups) {
   GroupFacts facts;
   for (std::size_t i = 0; i < kMaxShownGroups; ++i) {
@@ -157,8 +158,8 @@ TEST(GroupMetrics, EveryGroupHasAllItsSeriesUpToTheLimitOfGroups) {
   EXPECT_THAT(registry.render(), HasSubstr("stowage_metrics_dropped_total{reason=\"series\"} 0\n"));
 }
 
-// More groups than are shown, in a namespace whose name and whose groups' names come first.
-TEST(GroupMetrics, NoNamespaceHidesGroupsOfAnotherThatAnAlertIsAbout) {
+// One namespace has more groups than the limit, and its names sort first.
+TEST(GroupMetrics, ALargeNamespaceDoesNotHideAlertingGroupsOfAnother) {
   GroupFacts facts;
   for (std::size_t i = 0; i < kMaxShownGroups + 5; ++i)
     facts.groups.push_back(degradedIs("a", fmt::format("a{}", i), "True"));
@@ -179,8 +180,8 @@ TEST(GroupMetrics, NoNamespaceHidesGroupsOfAnotherThatAnAlertIsAbout) {
   EXPECT_THAT(registry.render(), Not(HasSubstr("dropped_total{reason=\"series\"} 0\n")));
 }
 
-// The chart's alerts read these facts; each of them is enough to be shown before groups that are
-// well.
+// The chart's alerts depend on these states. A group in any of them is exported before healthy
+// groups.
 TEST(GroupMetrics, GroupsWithAnAlertAreShownBeforeOthers) {
   GroupFacts facts;
   for (std::size_t i = 0; i < kMaxShownGroups; ++i)

@@ -1,4 +1,4 @@
-// Agents that hang hold up each other, and nobody else.
+// Hanging agents may delay each other, but no other agents.
 #include "cmd/operator/hooks/hook_limiter.h"
 
 #include <gmock/gmock.h>
@@ -41,7 +41,7 @@ TEST_F(HookLimiterTest, AgentsThatAnswerAtOnceHaveNoLimit) {
   expectNoLimit("fast");
 }
 
-TEST_F(HookLimiterTest, ASlowNamespaceGetsItsShareAndOthersGoOn) {
+TEST_F(HookLimiterTest, ASlowNamespaceIsLimitedWithoutAffectingOthers) {
   call("slow", seconds(2));
   const Turn first = turns_.take("slow");
   const Turn second = turns_.take("slow");
@@ -50,7 +50,7 @@ TEST_F(HookLimiterTest, ASlowNamespaceGetsItsShareAndOthersGoOn) {
   EXPECT_TRUE(turns_.take("fast").has_value());
 }
 
-TEST_F(HookLimiterTest, AllSlowNamespacesTogetherLeaveTheRestToOthers) {
+TEST_F(HookLimiterTest, SlowNamespacesShareOneLimitThatDoesNotAffectOthers) {
   std::vector<Turn> turns;
   for (const char* ns : {"one", "two", "three", "four"}) call(ns, seconds(2));
   for (const char* ns : {"one", "two", "three"}) {
@@ -71,7 +71,7 @@ TEST_F(HookLimiterTest, SlownessIsForgottenAfterAMinute) {
   expectNoLimit("slow");
 }
 
-// Nobody has been seen to hang yet.
+// No call has been slow yet.
 TEST_F(HookLimiterTest, HangingAgentsLeaveAWorkerToOthers) {
   std::vector<Turn> turns;
   for (int i = 0; i < kAll; ++i) turns.push_back(turns_.take("new"));
@@ -79,7 +79,7 @@ TEST_F(HookLimiterTest, HangingAgentsLeaveAWorkerToOthers) {
   EXPECT_FALSE(turns_.take("new").has_value());
   turns.resize(2);
   EXPECT_TRUE(turns_.take("new").has_value());
-  // From now on those that are under way are slow.
+  // After a second, the calls in progress count as slow.
   clock_.advance(seconds(1));
   EXPECT_FALSE(turns_.take("new").has_value());
   EXPECT_TRUE(turns_.take("fast").has_value());

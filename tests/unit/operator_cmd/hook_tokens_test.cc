@@ -1,4 +1,4 @@
-// Tokens for agents: whose, for whom, how long.
+// Tests the tokens for agents: their service account, audience and lifetime.
 #include "cmd/operator/hooks/hook_tokens.h"
 
 #include <gmock/gmock.h>
@@ -27,11 +27,11 @@ class HookTokensTest : public ::testing::Test {
 
   testing::SteppingClock clock_;
   ScriptedApiClient api_;
-  seconds skew_{0};  // of the server's clock against ours
+  seconds skew_{0};  // how far the server's clock is ahead
   HookTokens tokens_{api_, ServiceAccount{"ops", "op"}, clock_, {}};
 };
 
-TEST_F(HookTokensTest, EachNamespaceHasItsOwn) {
+TEST_F(HookTokensTest, EachNamespaceHasItsOwnToken) {
   api_.answer(answer("a", seconds(3600))).answer(answer("b", seconds(3600)));
   EXPECT_EQ(tokens_.tokenFor("one").value(), "a");
   EXPECT_EQ(tokens_.tokenFor("two").value(), "b");
@@ -42,7 +42,7 @@ TEST_F(HookTokensTest, EachNamespaceHasItsOwn) {
   EXPECT_THAT(api_.calls()[1].body, HasSubstr(R"("audiences":["stowage-hooks.two"])"));
 }
 
-TEST_F(HookTokensTest, AreRenewedBeforeTheyEndByTheServersClock) {
+TEST_F(HookTokensTest, AreRenewedBeforeTheyExpireDespiteClockSkew) {
   skew_ = seconds(-100'000);
   api_.answer(answer("a", seconds(1000))).answer(answer("b", seconds(1000)));
   EXPECT_EQ(tokens_.tokenFor("one").value(), "a");
@@ -52,7 +52,7 @@ TEST_F(HookTokensTest, AreRenewedBeforeTheyEndByTheServersClock) {
   EXPECT_EQ(tokens_.tokenFor("one").value(), "b");
 }
 
-TEST_F(HookTokensTest, AnOldOneServesWhileTheServerIsAway) {
+TEST_F(HookTokensTest, AnUnexpiredTokenIsUsedWhileTheApiServerIsDown) {
   api_.answer(answer("a", seconds(1000)));
   api_.otherwise([](const auto&, const auto&) -> ScriptedApiClient::Answer {
     return tl::make_unexpected(testing::unreachable());
@@ -64,19 +64,19 @@ TEST_F(HookTokensTest, AnOldOneServesWhileTheServerIsAway) {
   EXPECT_THAT(tokens_.tokenFor("one").error().message(), HasSubstr("token for hooks"));
 }
 
-TEST_F(HookTokensTest, OneThatWasRefusedIsNotUsedAgain) {
+TEST_F(HookTokensTest, ARefusedTokenIsNotUsedAgain) {
   api_.answer(answer("a", seconds(1000))).answer(answer("b", seconds(1000)));
   EXPECT_EQ(tokens_.tokenFor("one").value(), "a");
   clock_.advance(seconds(5));
   tokens_.refused("one", "a");
-  tokens_.refused("one", "a");  // two calls were under way with it
+  tokens_.refused("one", "a");  // two concurrent calls used this token
   EXPECT_EQ(tokens_.tokenFor("one").value(), "b");
   tokens_.refused("one", "a");
   EXPECT_EQ(tokens_.tokenFor("one").value(), "b");
 }
 
-// An agent that takes no token, or a right that is missing: a thousand pods that are asked for
-// their roles make no thousand requests.
+// If agents refuse every token, or a permission is missing, probing a thousand pods must not cause
+// a thousand token requests.
 TEST_F(HookTokensTest, TheServerIsNotAskedAgainAtOnce) {
   api_.answer(answer("a", seconds(1000)));
   EXPECT_EQ(tokens_.tokenFor("one").value(), "a");
@@ -96,7 +96,7 @@ TEST_F(HookTokensTest, TheServerIsNotAskedAgainAtOnce) {
   EXPECT_THAT(api_.asked(), SizeIs(3));
 }
 
-TEST_F(HookTokensTest, TheOperatorsOwnAccountIsAskedOnce) {
+TEST_F(HookTokensTest, TheOperatorsOwnAccountIsLookedUpOnce) {
   HookTokens own(api_, std::nullopt, clock_, {});
   api_.answer(R"({"status":{"userInfo":{"username":"system:serviceaccount:sys:me"}}})")
       .answer(answer("a", seconds(1000)))

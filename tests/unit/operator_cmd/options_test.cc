@@ -16,14 +16,14 @@ std::variant<Options, program::EarlyExit> parse(std::vector<const char*> argumen
   return parseOptions(static_cast<int>(arguments.size()), arguments.data());
 }
 
-TEST(OperatorOptions, TheLeasesTimesAreThoseOfKubeScheduler) {
+TEST(OperatorOptions, LeaseTimesDefaultToThoseOfKubeScheduler) {
   const auto options = std::get<Options>(parse({}));
   EXPECT_EQ(options.lease_seconds, 15);
   EXPECT_EQ(options.renew_seconds, 10);
   EXPECT_EQ(options.retry_seconds, 2);
 }
 
-TEST(OperatorOptions, TheLeasesTimesAreGivenAndShown) {
+TEST(OperatorOptions, LeaseTimesCanBeSetAndAppearInTheConfiguration) {
   const auto options = std::get<Options>(
       parse({"--leader-elect-lease-duration-seconds=6", "--leader-elect-renew-deadline-seconds=4",
              "--leader-elect-retry-period-seconds=1"}));
