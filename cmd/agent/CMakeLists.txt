@@ -1,5 +1,5 @@
-# stowage-agent runs in images of others, so it is linked statically. Debian has fmt and spdlog only as shared libraries.
-# Therefore the program compiles the sources that it needs from our libraries once more, with those two as headers.
+# stowage-agent runs inside users' images, so it is linked statically. Debian has fmt and spdlog only as shared libraries.
+# The program therefore recompiles the sources that it needs from our libraries, with fmt and spdlog in header-only mode.
 set(shared_sources "")
 macro(agent_needs folder)
   foreach(source ${ARGN})
@@ -24,7 +24,7 @@ add_executable(stowage-agent ${own_sources} ${shared_sources} ${version_source})
 stowage_optimise(stowage-agent OFF)
 add_dependencies(stowage-agent stowage_commit)
 target_include_directories(stowage-agent PRIVATE ${PROJECT_SOURCE_DIR})
-# The imported target of spdlog's headers would bring the shared fmt.
+# spdlog's header-only target is not used, because it would link the shared fmt library.
 target_include_directories(stowage-agent SYSTEM PRIVATE $<TARGET_PROPERTY:spdlog::spdlog,INTERFACE_INCLUDE_DIRECTORIES>)
 target_compile_definitions(stowage-agent PRIVATE SPDLOG_FMT_EXTERNAL)
 target_link_libraries(stowage-agent PRIVATE

@@ -23,7 +23,7 @@ namespace {
 
 using serving::UniqueFd;
 
-constexpr std::size_t kKeptOutput = 64 * 1024;  // also what a pipe holds
+constexpr std::size_t kKeptOutput = 64 * 1024;  // equal to the capacity of a pipe
 constexpr std::size_t kKeptLastOutput = 4096;
 constexpr int kStopCheckMilliseconds = 100;
 
@@ -96,7 +96,7 @@ std::string failureOf(int status) {
 }  // namespace
 
 Children::Children(base::Clock& clock) : clock_(clock) {
-  // With shareProcessNamespace the agent is not process 1, which gets orphans by itself.
+  // With shareProcessNamespace, the agent is not process 1, so it must ask to inherit orphans.
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   reaper_ = std::jthread([this](const std::stop_token& stop) { reap(stop); });
 }
@@ -147,7 +147,8 @@ CommandResult Children::run(const std::vector<std::string>& command, const Varia
   }
   out.write.reset();
   err.write.reset();
-  // The command's end counts, not that of its pipes: a background process may keep them open.
+  // Wait for the command to exit, not for its pipes to close, because a background process may keep
+  // them open.
   for (bool over = false; !over && !stop.stop_requested() && clock_.now() < deadline;) {
     std::array<pollfd, 3> events = {
         {{ended.get(), POLLIN, 0}, {out.read.get(), POLLIN, 0}, {err.read.get(), POLLIN, 0}}};

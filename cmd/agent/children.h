@@ -1,6 +1,6 @@
-// Children: runs commands, and reaps every process that ends below this one, also the orphans of
-// commands. There is one in a process, which must have blocked SIGCHLD before it started a thread.
-// Thread safety: run() from any thread; all calls must have returned before it is destroyed.
+// Children runs commands and reaps all descendant processes, including the orphans of commands. A
+// process may have only one instance, and must block SIGCHLD before it starts any thread. Any
+// thread may call run(), and all calls must have returned before the object is destroyed.
 #pragma once
 
 #include <sys/types.h>

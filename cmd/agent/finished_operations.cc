@@ -50,7 +50,7 @@ base::Status FinishedOperations::save() const {
   const std::string draft = path_ + ".new";
   const serving::UniqueFd file(
       ::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
-  if (file.valid()) errno = ENOSPC;  // a short write sets none
+  if (file.valid()) errno = ENOSPC;  // a short write does not set errno
   if (file.valid() &&
       ::write(file.get(), content.data(), content.size()) == static_cast<ssize_t>(content.size()) &&
       ::fsync(file.get()) == 0 && std::rename(draft.c_str(), path_.c_str()) == 0) {

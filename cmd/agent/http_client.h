@@ -1,4 +1,4 @@
-// One HTTP request on a connection of its own. Thread safety: any thread.
+// Sends single HTTP requests, each on its own connection. Thread safe.
 #pragma once
 
 #include <stop_token>
@@ -16,12 +16,12 @@ struct HttpTarget {
   bool skip_verification = false;
 };
 
-// "https://10.0.0.7:7070", also for an IPv6 address.
+// Returns a URL such as "https://10.0.0.7:7070", with brackets around an IPv6 address.
 std::string urlOfHost(const std::string& scheme, const std::string& host, const std::string& port);
 
-// The response, whatever its status. The request's target comes from the URL. It uses no proxy and
-// follows no redirect. kTimeout: no answer in time. Errors do not quote the URL, which may have a
-// password in it.
+// Returns the response, whatever its status, or kTimeout if none arrives in time. The request's
+// target comes from the URL. It uses no proxy and follows no redirect. Errors do not quote the URL,
+// which may contain a password.
 base::Result<k8sclient::HttpResponse> sendRequest(const HttpTarget& target,
                                                   k8sclient::HttpRequest request,
                                                   base::Duration timeout,

@@ -24,8 +24,8 @@ using hookserver::Handover;
 
 constexpr base::Duration kHandoverPoll = std::chrono::milliseconds(100);
 constexpr base::Duration kHandoverCallTimeout = std::chrono::seconds(3);
-// Without a call of switchover in this time, none will come: the operator is down, no member can
-// take over, or the kubelet only restarts the container.
+// If the operator has not called switchover within this time, it never will: it is down, no member
+// can take over, or the kubelet is only restarting the container.
 constexpr base::Duration kUntilSwitchover = std::chrono::seconds(10);
 // The hook waits this long after the switchover, so that the leader's Service has moved before the
 // connections end.
@@ -122,8 +122,8 @@ std::string waitForHandover(const Options& options, const std::string& address,
       .wait();
 }
 
-// As the kubelet does it: any status is success, and the certificate is not verified. The kubelet
-// ends the hook with the grace period.
+// Like the kubelet, this treats any status as success and does not verify the certificate. The
+// kubelet ends the hook when the grace period expires.
 base::Status sendHttpGet(const std::string& json, const std::string& address) {
   const nlohmann::json get = k8sclient::parseBoundedJson(json);
   k8sclient::HttpRequest request;

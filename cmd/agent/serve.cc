@@ -91,7 +91,7 @@ class Sidecar final : public program::Service {
 
 int serve(const Options& options) {
   const sigset_t signals = program::blockSignals();
-  // If it were ignored, the kernel would drop the exit codes of commands.
+  // If SIGCHLD were ignored, the kernel would discard the exit codes of commands.
   std::signal(SIGCHLD, SIG_DFL);
   sigset_t of_children;
   sigemptyset(&of_children);

@@ -27,7 +27,7 @@ struct HttpStep {
   std::vector<int> role_codes = {};  // status codes that name a role, and so also count as success
 };
 
-// A command, or else a request.
+// A step is either a command or an HTTP request.
 struct Step {
   std::vector<std::string> command;
   std::optional<HttpStep> http;

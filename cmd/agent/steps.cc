@@ -30,7 +30,8 @@ tl::unexpected<base::Status> stepFailure(const std::string& what, std::string_vi
                     base::oneLine(output.empty() ? what : fmt::format("{}: {}", what, output)));
 }
 
-// A text without its quotes, any other value as JSON. nullopt: the value is missing or null.
+// Returns a string without its quotes, any other value as JSON, and nullopt if the value is missing
+// or null.
 std::optional<std::string> textAtPointer(const nlohmann::json& body, const std::string& pointer) {
   try {
     const nlohmann::json& value = body.at(nlohmann::json::json_pointer(pointer));

@@ -21,7 +21,7 @@ Variables withRequest(Variables own, const kubeapi::hooks::Request& request);
 // Replaces $(NAME) as Kubernetes does in a container's arguments: an unknown name stays as it is,
 // and $$(NAME) is the text $(NAME).
 std::string expand(std::string_view text, const Variables& variables);
-// The same, with IPv6 addresses in brackets.
+// Like expand(), but puts IPv6 addresses in brackets.
 std::string expandUrl(std::string_view text, const Variables& variables);
 
 }  // namespace stowage::agent

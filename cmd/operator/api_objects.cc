@@ -65,8 +65,7 @@ std::string escapedAsByGo(std::string_view json) {
   return out;
 }
 
-// Rendered objects have no type, and the API server requires it in the body. It follows from the
-// path.
+// Adds apiVersion and kind, which rendered objects lack and the API server requires.
 std::string typed(Resource resource, std::string_view json) {
   constexpr std::array<const char*, 11> kKinds = {
       "StatefulGroup",      "Pod",          "PersistentVolumeClaim",
@@ -167,7 +166,7 @@ Answer ApiObjects::evict(const ObjectName& pod, const Preconditions& preconditio
                      {"kind", "Eviction"},
                      {"metadata", {{"name", pod.name}, {"namespace", pod.ns}}},
                      {"deleteOptions", {{"preconditions", preconditionsJson(preconditions)}}}};
-  // No retry after a pause: the other members have to be checked again before the eviction.
+  // Do not retry after a pause, because the other members must be checked again before an eviction.
   k8sclient::CallOptions once = options();
   once.honour_retry_after = false;
   return answerOf(api_.create(pathOf(pod, "eviction"), body.dump(), once, stop_));

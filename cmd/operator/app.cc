@@ -119,7 +119,7 @@ class App::Impl {
 
   const Settings settings_;
   program::ServerRuntime runtime_;
-  std::stop_source calls_stop_;  // ends calls that are under way when time is up
+  std::stop_source calls_stop_;  // cancels running calls after kCallGrace
 
   std::unique_ptr<GroupEvents> events_;
   std::unique_ptr<ApiObjects> objects_;
@@ -133,7 +133,7 @@ class App::Impl {
   std::unique_ptr<ViewWithAgent> view_;
   std::unique_ptr<statefulgroup::Reconciler> reconciler_;
   std::unique_ptr<controlloop::ControlLoop> loop_;
-  // False on a standby replica: it would add keys to its queues, and never take them out.
+  // False on a standby replica, which would otherwise fill its queues without ever emptying them.
   std::atomic<bool> working_ = false;
 
   std::jthread work_thread_;  // used only without leader election
@@ -207,7 +207,7 @@ void App::Impl::makeReconciler() {
   statefulgroup::ObjectApi* objects = objects_.get();
   statefulgroup::HookCaller* hooks = agents_.get();
 #ifdef STOWAGE_FAILPOINTS
-  // loadSettings() has checked it. Only tests set one.
+  // loadSettings() has validated the failpoint. Only tests set one.
   failpoints_ = std::make_unique<Failpoints>(*objects, *hooks,
                                              failpointOfEnvironment().value_or(Failpoint{}));
   objects = &failpoints_->objects();
@@ -249,7 +249,8 @@ void App::Impl::work(const std::stop_token& stop) {
     if (!runtime_.clock().sleepFor(kSyncCheck, stop)) return;
   }
   base::log().info("working on groups", {{"workers", settings_.options.workers}});
-  // From now on, changes add keys to the queues. What is there already is added here.
+  // From now on, changes add keys to the queues. The objects that are already cached are added
+  // here.
   working_ = true;
   for (const std::string& pod : caches_->podKeys()) prober_->add(pod);
   for (const std::string& group : caches_->keys()) loop_->add(group, controlloop::Priority::kLow);

@@ -34,7 +34,7 @@ class App final : public program::Service {
   // Each reconcile ends after its present write. Sends the waiting events and releases the lease.
   void stop() override;
 
-  // The reference of metrics is generated from this registry.
+  // The metrics reference is generated from this registry.
   [[nodiscard]] const serving::MetricsRegistry& metrics() const;
 
  private:

@@ -1,6 +1,5 @@
-// DomainCounts: how many failure domains the nodes have, by topology key. To count all nodes in
-// each reconcile would be expensive, so a result is kept for some seconds. Thread safety: any
-// thread.
+// DomainCounts counts the failure domains of the nodes, by topology key. Counting all nodes in each
+// reconcile would be expensive, so results are cached for a few seconds. Thread safe.
 #pragma once
 
 #include <cstdint>

@@ -1,15 +1,14 @@
-// Failpoints: let the operator crash before or after the n-th call of a kind, so that tests can
-// check how the next operator continues. Only built with the CMake option STOWAGE_FAILPOINTS, never
-// in a release. The environment variable of that name says where:
+// Failpoints crash the operator before or after the n-th call of a kind, so that tests can check
+// how the next operator continues. They are only built with the CMake option STOWAGE_FAILPOINTS,
+// never in a release. The environment variable of that name selects the point:
 //
-//   after:evict/pods:2              once the second eviction was granted
-//   before:delete/pods/db-0-1:1     instead of deleting that pod
-//   after:ask/leave:1               once an agent took the first such call (done, or working on it)
-//   after:done/leave:1              once the first such call was answered with done
+//   after:evict/pods:2            after the second eviction was granted
+//   before:delete/pods/db-0-1:1   instead of deleting that pod
+//   after:ask/leave:1             after an agent accepted the first leave (done or in progress)
+//   after:done/leave:1            after the first leave was answered with done
 //
-// Calls are create, patch, replace, delete, evict and ask; trials (dry runs) and reads do not
-// count, and neither does after: what was refused.
-// Thread safety: all methods from any thread. Ownership: what is wrapped outlives it.
+// The calls are create, patch, replace, delete, evict and ask. Dry runs and reads do not count, and
+// "after" ignores refused calls. Thread safe. The wrapped objects must outlive this one.
 #pragma once
 
 #include <atomic>
@@ -24,8 +23,8 @@ namespace stowage::operator_cmd {
 
 struct Failpoint {
   bool before = false;
-  std::string call;  // "evict/pods", "evict/pods/db-0-1"; empty: nowhere
-  int count = 0;     // at which such call, from 1
+  std::string call;  // "evict/pods" or "evict/pods/db-0-1"; empty if inactive
+  int count = 0;     // which matching call fires, counted from 1
 };
 
 base::Result<Failpoint> parseFailpoint(std::string_view text);

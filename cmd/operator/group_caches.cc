@@ -63,21 +63,21 @@ ObservedNode observedNode(const kubeapi::Node& node) {
   return observed;
 }
 
-// Whether a reconcile could decide otherwise now. Status writes of the operator do not count.
+// Returns whether the change can affect a reconcile. The operator's own status writes cannot.
 bool needsReconcile(const kubeapi::StatefulGroup& a, const kubeapi::StatefulGroup& b) {
   return a.meta.generation != b.meta.generation || a.meta.uid != b.meta.uid ||
          a.meta.deletion_time != b.meta.deletion_time || a.meta.finalizers != b.meta.finalizers ||
          !(a.meta.annotations == b.meta.annotations) || !(a.meta.labels == b.meta.labels);
 }
 
-// Whether the role of a pod may have changed, so that its agent is asked at once. Labels do not
-// count: the operator writes the role into one, and would ask again without end.
+// Returns whether the pod's role may have changed, so that its agent is probed at once. Labels do
+// not count, because the operator writes the role into one and would probe in an endless loop.
 bool roleMayDiffer(const kubeapi::MemberPod& a, const kubeapi::MemberPod& b) {
   return a.ip != b.ip || a.phase != b.phase || kubeapi::isReady(a) != kubeapi::isReady(b) ||
          groupKey(a.meta) != groupKey(b.meta);
 }
 
-// The pod has the label of a leader, and nothing suggests that this is about to change.
+// Returns true if the pod has the leader's label, and nothing suggests that this will change soon.
 bool leadsSteadily(const kubeapi::MemberPodPtr& pod, const kubeapi::StatefulGroup& group) {
   if (pod == nullptr || pod->meta.deletion_time || !kubeapi::isReady(*pod)) return false;
   const auto* role = pod->meta.labels.find(statefulgroup::kRoleLabel);
@@ -111,7 +111,7 @@ ReflectorOptions optionsFor(const char* group, const char* version, const char* 
   return options;
 }
 
-// Only objects that carry the label of a group.
+// Watches only objects that carry the group label.
 ReflectorOptions labelledOptions(const char* group, const char* version, const char* plural,
                                  const std::string& ns) {
   ReflectorOptions options = optionsFor(group, version, plural, ns);
@@ -129,7 +129,8 @@ std::vector<std::shared_ptr<const T>> sorted(std::vector<std::shared_ptr<const T
 
 }  // namespace
 
-// The informers, what reconciles read from their caches, and which groups a change concerns.
+// Owns the informers, serves reconciles from their caches, and maps each change to the affected
+// groups.
 class GroupCaches::Informers {
  public:
   Informers(k8sclient::ApiClient& api, const std::string& ns, base::Clock& clock,
@@ -275,13 +276,13 @@ class GroupCaches::Informers {
     return keys;
   }
 
-  // ---- which groups a change concerns ----
+  // ---- Mapping changes to groups ----
 
   void onChange(const ObjectChange<kubeapi::StatefulGroup>& change, bool initial) {
     const auto& [before, after] = change;
     if (before && after && !needsReconcile(*before, *after)) return;
-    // The spec decides whether and how pods are asked for their roles. The pods of a group that was
-    // deleted and created again have not been asked since.
+    // The spec decides whether and how roles are probed. Probing also stops while a group is
+    // deleted, so it must resume when the group is created again.
     if (after) reportPodsOf(*after);
     changed_(kubeapi::objectKey(change.latest()->meta), initial);
   }
@@ -301,7 +302,7 @@ class GroupCaches::Informers {
       pod_changed_(kubeapi::objectKey(pod->meta));
   }
 
-  // Claims, Services and ControllerRevisions.
+  // Handles claims, Services and ControllerRevisions.
   template <typename T>
   void onChange(const ObjectChange<T>& change, bool initial) {
     reportGroups(change, initial);
@@ -321,7 +322,7 @@ class GroupCaches::Informers {
   void onChange(const ObjectChange<kubeapi::Node>& change, bool initial) {
     const auto& [before, after] = change;
     const std::vector<base::Symbol> keys = domains_.changed(before.get(), after.get());
-    // Kubelets update their nodes all the time: only what a reconcile reads counts.
+    // Kubelets update their nodes all the time, so compare only what a reconcile reads.
     const bool same = before && after && before->unschedulable == after->unschedulable &&
                       observedNode(*before).isDraining() == observedNode(*after).isDraining() &&
                       observedNode(*before).state == observedNode(*after).state;
@@ -334,7 +335,7 @@ class GroupCaches::Informers {
     if (!keys.empty()) reportUnspreadGroups(keys, initial);
   }
 
-  // The group that the object's label names, before and after the change.
+  // Requeues the groups that the object's label names before and after the change.
   template <typename T>
   void reportGroups(const ObjectChange<T>& change, bool initial) {
     const std::string was = change.before ? groupKey(change.before->meta) : std::string();
@@ -349,8 +350,8 @@ class GroupCaches::Informers {
       pod_changed_(kubeapi::objectKey(pod->meta));
   }
 
-  // Groups that spread by one of these topology keys and are not spread as they should be: a node
-  // may now have the domain that they lack.
+  // Requeues the groups that use one of these topology keys and whose Spread condition is not True,
+  // because a node may now provide the domain that they lack.
   void reportUnspreadGroups(const std::vector<base::Symbol>& keys, bool initial) {
     for (const auto& group : groups_.cache().list()) {
       const kubeapi::Condition* spread = kubeapi::findCondition(group->status.conditions, "Spread");

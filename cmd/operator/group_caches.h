@@ -60,14 +60,14 @@ class GroupCaches final : public statefulgroup::GroupView {
   [[nodiscard]] kubeapi::MemberPodPtr pod(const std::string& key) const;
   [[nodiscard]] kubeapi::StatefulGroupPtr groupOf(const kubeapi::MemberPod& pod) const;
   [[nodiscard]] std::vector<kubeapi::MemberPodPtr> shardOf(const kubeapi::MemberPod& pod) const;
-  // The pod's shard has no ready leader, or its leader is asked to switch over.
+  // Returns true if the pod's shard has no ready leader, or its leader was asked to switch over.
   [[nodiscard]] bool awaitsLeader(const kubeapi::MemberPod& pod) const;
   // These return the keys and the objects of all groups.
   [[nodiscard]] std::vector<std::string> keys() const;
   [[nodiscard]] std::vector<kubeapi::StatefulGroupPtr> groups() const;
-  // All pods that have a label of a group.
+  // Returns the keys of all pods that have the group label.
   [[nodiscard]] std::vector<std::string> podKeys() const;
-  // Quarantined claims per group, by its key; only groups that have some.
+  // Counts the quarantined claims by group key. Groups without any are omitted.
   [[nodiscard]] std::map<std::string, int> quarantinedClaims() const;
 
  private:

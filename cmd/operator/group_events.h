@@ -1,5 +1,5 @@
-// GroupEvents: records what reconciles report about groups as Events. Never blocks; may drop.
-// Thread safe. Ownership: recorder outlives it.
+// GroupEvents records what reconciles report about groups as Events. It never blocks, and may drop
+// events. Thread safe. The recorder must outlive it.
 #pragma once
 
 #include <string>

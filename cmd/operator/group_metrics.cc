@@ -185,7 +185,8 @@ bool hasNoLeader(const StatefulGroup& group) {
                      [](const auto& one) { return one.reason == statefulgroup::kNoLeader; });
 }
 
-// Whether one of the chart's alerts is about this group (charts/stowage/files/rules/operator.yaml).
+// Returns whether one of the chart's alerts applies to this group
+// (charts/stowage/files/rules/operator.yaml).
 bool alerts(const StatefulGroup& group) {
   return headroom(group).value_or(0) < 0 || hasNoLeader(group) ||
          conditionIs(group, "Degraded", "True") || conditionIs(group, "TemplateValid", "False") ||
@@ -195,7 +196,7 @@ bool alerts(const StatefulGroup& group) {
 std::vector<kubeapi::StatefulGroupPtr> shownGroups(
     const std::vector<kubeapi::StatefulGroupPtr>& groups) {
   if (groups.size() <= kMaxShownGroups) return groups;
-  // The first of each namespace come before the second of any.
+  // Every namespace's first group ranks before any namespace's second group.
   using Rank = std::tuple<bool, std::size_t, std::string_view, std::size_t>;
   std::map<std::pair<bool, std::string_view>, std::size_t> turns;
   std::vector<Rank> ranks;
@@ -260,7 +261,7 @@ std::vector<SeriesFamily> groupMetrics(const GroupFacts& facts) {
                                                     status.unhealthy_replicas_omitted);
     const std::string key = kubeapi::objectKey(group->meta);
     const auto quarantined = facts.quarantined.find(key);
-    // If claims are reused, no user has to decide about a marked one.
+    // If claims are reused, a quarantined claim needs no decision by a user.
     const bool waits =
         quarantined != facts.quarantined.end() && !statefulgroup::reusesClaims(group->spec);
     out[kQuarantined].series.emplace_back(labels, waits ? quarantined->second : 0);

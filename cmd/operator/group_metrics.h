@@ -1,5 +1,5 @@
-// Metrics of StatefulGroups: read from their statuses whenever metrics are rendered, so that a
-// deleted group leaves no series behind. At most 22 series a group. Pure functions.
+// The metrics of StatefulGroups are computed from their statuses at each scrape, so a deleted group
+// leaves no series behind. A group has at most 22 series. These functions are pure.
 #pragma once
 
 #include <cstddef>

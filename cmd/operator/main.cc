@@ -1,4 +1,5 @@
-// stowage-operator: flags -> Settings -> App -> run until a signal or a lost lease.
+// The entry point of stowage-operator. It parses the flags, then runs App until a signal arrives or
+// the lease is lost.
 #include <cstdio>
 #include <variant>
 

@@ -1,4 +1,5 @@
-// The namespace of an object's key ("shop/db"): the tenant that waits in the operator's queues.
+// Returns the namespace of a key such as "shop/db". The operator's queues treat each namespace as
+// one tenant.
 #pragma once
 
 #include <string_view>

@@ -12,7 +12,7 @@ struct Options : program::CommonOptions {
   Options() { secure_port = 8443; }
   std::string ns;                               // only groups of this namespace; empty: of all
   std::string scheduler = "stowage-scheduler";  // for templates without a schedulerName
-  std::string agent_image;                      // of stowage-agent
+  std::string agent_image;                      // the image that contains stowage-agent
   int workers = 4;                              // groups that are reconciled in parallel
   int resync_seconds = 600;
   std::string hook_service_account;  // NAMESPACE:NAME; empty: the operator's own

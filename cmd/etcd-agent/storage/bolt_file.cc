@@ -80,7 +80,7 @@ base::Result<BoltFile> BoltFile::open(const Path& path, int flags) {
   if (!file) return base::fail(file.error());
   BoltFile bolt;
   bolt.file_ = std::move(*file);
-  // The first two pages take turns as the meta page, and a crash may have torn one of them.
+  // bbolt alternates between two meta pages, and a crash may have torn one of them.
   bolt.meta_ = metaAt(bolt.file_, 0);
   const std::string second = metaAt(
       bolt.file_, bolt.meta_.empty() ? 4096 : readLittleEndian(bolt.meta_, kMetaPageSize, 4));

@@ -36,7 +36,8 @@ base::Result<std::string> sha256(const File& file, std::uint64_t size) {
   return digest;
 }
 
-// True also if a compaction may have removed that write.
+// Returns whether `later` contains the last write of `earlier`, or may have lost it to a
+// compaction.
 base::Result<bool> hasLastWriteOf(const Path& earlier, const Path& later) {
   const auto before = BoltFile::open(earlier, O_RDONLY);
   if (!before) return base::fail(before.error());

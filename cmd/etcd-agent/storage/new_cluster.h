@@ -12,7 +12,7 @@
 
 namespace stowage::etcd_agent {
 
-// The amount that etcd's guide "Disaster recovery" suggests.
+// etcd's guide "Disaster recovery" suggests raising the revision by this amount.
 inline constexpr std::uint64_t kRevisionBump = 1'000'000'000;
 
 struct StoredData {

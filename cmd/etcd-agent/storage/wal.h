@@ -19,7 +19,8 @@ struct WalIdentity {
 };
 base::Result<WalIdentity> readWalIdentity(const Path& folder);
 
-// The place of an entry's request. Requests are read one at a time, because they can be large.
+// The location of an entry's request in the log. Requests are read one at a time, because they can
+// be large.
 struct WalEntry {
   std::string file;
   std::uint64_t offset = 0;

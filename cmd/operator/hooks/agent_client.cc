@@ -28,8 +28,8 @@ k8sclient::Endpoint endpointOf(const kubeapi::MemberPod& pod, const kubeapi::gro
   return endpoint;
 }
 
-// Agents may answer with any code. Codes that neither the contract nor common servers use are
-// counted by their class.
+// Agents may answer with any status code. To limit the number of series, codes that neither the
+// hook protocol nor common servers use are counted by their class.
 std::string codeOf(int status) {
   for (const int known : {200, 202, 400, 401, 403, 404, 405, 409, 429, 500, 502, 503, 504}) {
     if (status == known) return std::to_string(status);

@@ -27,8 +27,8 @@ class AgentClient final : public statefulgroup::HookCaller {
   statefulgroup::HookAnswer ask(const statefulgroup::HookRequest& request) override;
   enum class Probe : std::uint8_t {
     kPlain,
-    kHeld,       // stowage-agent answers when the role changes, or after a moment
-    kUnlimited,  // takes no turn of HookLimiter: the caller limits these calls
+    kHeld,       // a long poll: stowage-agent answers on a role change, or after a moment
+    kUnlimited,  // bypasses HookLimiter, because the caller limits these calls
   };
   // Fails without calling the agent if too many calls are running (kResourceExhausted) or there is
   // no token (kUnauthorized). kTimeout and kUnavailable mean that the agent did not respond, and

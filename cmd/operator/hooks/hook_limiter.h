@@ -1,10 +1,11 @@
-// HookLimiter: whether an agent may be called now. An agent that hangs blocks a worker until the
-// hook's timeout, which a tenant sets: up to a minute. Namespaces whose agents are slow, or were
-// recently, share some of the workers, and each of them gets few. So they delay themselves and each
-// other, and no other namespace. Any agent may hang, so all calls together leave one worker free
-// for groups without agents. Thread safety: any thread; never blocks. Memory: a namespace is kept
-// for a minute after its last slow call. Ownership: the clock outlives it; turns end before it
-// does.
+// HookLimiter decides whether an agent may be called now. A hanging agent blocks a worker until the
+// hook's timeout, which a tenant can set to up to a minute. Namespaces whose agents are slow, or
+// recently were, share a part of the workers, and each gets only a few. They can therefore delay
+// each other, but no other namespace. Because any agent may hang, all calls together leave one
+// worker free for groups without agents.
+//
+// It is thread safe and never blocks. It remembers a namespace for a minute after its last slow
+// call. The clock must outlive it, and it must outlive every Turn.
 #pragma once
 
 #include <cstddef>

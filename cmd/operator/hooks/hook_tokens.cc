@@ -24,7 +24,7 @@ k8sclient::CallOptions callOptions() {
   return options;
 }
 
-// A text at a JSON pointer; empty when there is none.
+// Returns the string at a JSON pointer, or "" if there is none.
 std::string textAt(const Json& json, const char* pointer) {
   const Json::json_pointer at(pointer);
   if (!json.contains(at) || !json.at(at).is_string()) return {};

@@ -32,7 +32,8 @@ class HookTokens {
   // the old token is used until it expires. There is at most one request in five seconds for a
   // namespace, whatever its agents and the API server answer.
   base::Result<std::string> tokenFor(const std::string& ns);
-  // An agent refused `token`: after these five seconds, the next call requests a new one.
+  // Reports that an agent refused `token`. If the last token request is at least five seconds old,
+  // the next call requests a new token.
   void refused(const std::string& ns, const std::string& token);
   // Returns the service account for which tokens are issued.
   base::Result<ServiceAccount> account();

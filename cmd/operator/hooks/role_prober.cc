@@ -39,7 +39,7 @@ std::size_t reasonOf(base::Code code) {
   return code == base::Code::kUnavailable ? 2 : 3;
 }
 
-// The agent has said nothing, not even an error.
+// Returns true if the agent gave no response at all, not even an error.
 bool isSilence(base::Code code) {
   return code == base::Code::kUnauthorized || code == base::Code::kTimeout ||
          code == base::Code::kUnavailable;
@@ -120,8 +120,8 @@ bool RoleProber::hangs(const kubeapi::MemberPod& pod) const {
   return known != nullptr && known->hangs;
 }
 
-// When a network fails or returns, the probes of a shard notice that one after another. Only an
-// answer between two failures shows that the fault is this member's.
+// When a network fails or recovers, the probes of a shard notice it one after another. The fault is
+// specific to this member only if another member answered between two of its failures.
 RoleProber::Probe RoleProber::beginProbe(const Subject& subject) const {
   const base::MutexLock lock(mutex_);
   Probe probe{clock_.now()};
@@ -172,7 +172,7 @@ void RoleProber::keepAnswer(Known& known, const kubeapi::hooks::Role& answer,
 
 void RoleProber::keepFailure(Known& known, const Subject& subject, const base::Status& error) {
   const kubeapi::group::RoleProbe& rules = subject.group->spec.role_probe;
-  // More probes than the spec asks for do not shorten the time that an agent may fail.
+  // The extra probes while a shard awaits a leader must not reach the failure threshold sooner.
   if (subject.awaits_leader && known.last_failure &&
       clock_.now() - *known.last_failure < std::chrono::seconds(rules.period_seconds))
     return;
@@ -227,8 +227,8 @@ bool RoleProber::keep(const std::string& pod_key, const Subject& subject, const 
          before.unanswered != known.role.unanswered || before.error != known.role.error;
 }
 
-// Clients wait for the next leader's label. The pause grows with the wait, since a shard may have
-// no leader for long.
+// Probes quickly while clients wait for the next leader's label. The interval grows with the wait,
+// because a shard may be without a leader for a long time.
 base::Duration RoleProber::untilNextProbe(const std::string& pod_key, const Subject& subject) {
   const base::Duration period = std::chrono::seconds(subject.group->spec.role_probe.period_seconds);
   const base::MutexLock lock(mutex_);

@@ -1,8 +1,9 @@
-// RoleProber: asks the agents of all members whose group has a role probe by HTTP for their roles,
-// and keeps the answers by pod uid. While a shard waits for a leader it asks often, and then less
-// and less often. Agents that hang have a queue and workers of their own. Thread safety: start()
-// and stop() from one owner; the rest from any thread. Ownership: agents, clock and metrics outlive
-// it.
+// RoleProber asks the agents of groups with an HTTP role probe for their roles, and stores the
+// answers by pod uid. While a shard waits for a leader, it probes quickly at first and then slows
+// down. Hanging agents have their own queue and workers.
+//
+// One owner calls start() and stop(), and any thread may call the rest. The agents, clock and
+// metrics must outlive it.
 #pragma once
 
 #include <array>
@@ -63,8 +64,8 @@ class RoleProber {
   struct Known {
     base::Symbol uid;
     statefulgroup::ObservedRole role;
-    int failures = 0;     // in a row
-    int lower_terms = 0;  // answers in a row
+    int failures = 0;     // consecutive failures
+    int lower_terms = 0;  // consecutive answers with a lower term
     bool answered = false;
     std::optional<base::SteadyTime> last_failure;  // the last counted failure
     std::optional<base::SteadyTime> hurried_since;
@@ -75,7 +76,7 @@ class RoleProber {
   };
   struct Probe {
     base::SteadyTime begin;
-    bool others_reached = false;  // before it, and since Known::unreachable_since
+    bool others_reached = false;  // another member answered since Known::unreachable_since
   };
   controlloop::ReconcileResult probe(const std::string& pod_key, bool of_hanging);
   [[nodiscard]] bool hangs(const kubeapi::MemberPod& pod) const;
