@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# archives.sh BUILD_DIR OUT: the .deb for the Debian that this runs on, and the tarball of the plugin, each with its SBOM.
-# The tarball brings its own C library, so one is enough: that of Debian 12, which runs on the oldest kernels.
+# archives.sh BUILD_DIR OUT: builds the .deb for the running Debian release and the plugin's tarball, each with its SBOM.
+# The tarball includes its C library, so it is built only on Debian 12, whose library supports the oldest kernels.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 (($# == 2)) || { echo "usage: archives.sh BUILD_DIR OUT" >&2; exit 2; }

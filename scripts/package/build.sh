@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds all that a release consists of, but for the image, into build/package. See --help.
+# Builds all files of a release, except the image, into build/package. See --help.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/common.sh
@@ -60,7 +60,7 @@ for target in "${targets[@]}"; do build_target "$target"; done
 
 if compgen -G "$out/kubectl-stowage-*.tar.gz" >/dev/null; then
   [[ -n ${DOWNLOAD_URL:-} ]] || say "DOWNLOAD_URL is not set: the krew manifest names example.com, and works only with krew install --archive"
-  # krew wants the file to have the plugin's name.
+  # krew requires the manifest to be named after the plugin.
   mkdir -p "$out/krew"
   scripts/package/krew.sh "$out" "${DOWNLOAD_URL:-https://example.com/stowage/v$(<VERSION)}" >"$out/krew/stowage.yaml"
 fi

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# deb.sh BUILD_DIR OUT: the components plugin and servers of `cmake --install` as the Debian package `stowage`, and its SBOM.
-# It depends on the libraries of the Debian that this runs on. SOURCE_DATE_EPOCH is the time of every file.
+# deb.sh BUILD_DIR OUT: builds the Debian package `stowage` and its SBOM from the CMake install components plugin and servers.
+# The package depends on the libraries of the running Debian release. Every file gets the time SOURCE_DATE_EPOCH.
 # DEB_MAINTAINER is "NAME <ADDRESS>". The project has no mailbox, so the default address is one that cannot exist (RFC 2606).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -22,7 +22,7 @@ arch="$(architecture_of "${programs[0]}")"
 version="$(<VERSION)-1+deb$(sed -nE 's/^VERSION_ID="?([^"]*)"?$/\1/p' /etc/os-release)"
 name=stowage_${version}_$arch
 
-# Where Debian's policy and its zsh want these.
+# Debian expects compressed man pages, zsh completions in vendor-completions, and the licence in a file named copyright.
 gzip -9n "$root"/usr/share/man/man1/*
 mv "$root/usr/share/zsh/"{site-functions,vendor-completions}
 doc=$root/usr/share/doc/stowage

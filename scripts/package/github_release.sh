@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# make github-release: publish.sh for the repository and tag that GitHub Actions names, then a release with its files.
-# make github-dry-run (--dry-run): the same login and build for any branch or tag, without a push or a release.
+# make github-release: runs publish.sh for the repository and tag of a GitHub Actions run, then creates a release with its files.
+# make github-dry-run (--dry-run): logs in and builds for any branch or tag, but pushes nothing and creates no release.
 # The workflow adds REGISTRY_HOST and GH_TOKEN to GitHub's own variables.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -17,13 +17,13 @@ for name in GITHUB_SERVER_URL GITHUB_REPOSITORY GITHUB_REF_NAME GITHUB_ACTOR GH_
 done
 version=$(<VERSION) home=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
 $dry_run || [[ $GITHUB_REF_NAME == "v$version" ]] || die "the tag is $GITHUB_REF_NAME, but the file VERSION says $version"
-# Compilers and package scripts need not see the token.
+# Hide the token from compilers and package scripts.
 token=$GH_TOKEN
 unset GH_TOKEN
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# skopeo and Helm read the same format.
+# skopeo and Helm can share one credentials file.
 export REGISTRY_AUTH_FILE=$work/auth.json HELM_REGISTRY_CONFIG=$work/auth.json
 skopeo login --username "$GITHUB_ACTOR" --password-stdin "$REGISTRY_HOST" <<<"$token" >&2
 export REGISTRY=$REGISTRY_HOST/${GITHUB_REPOSITORY,,} DOWNLOAD_URL=$home/releases/download/v$version
@@ -50,7 +50,7 @@ if $dry_run; then
   exit 0
 fi
 release() { GH_TOKEN=$token gh release "$1" "v$version" --repo "$GITHUB_REPOSITORY" "${@:2}"; }
-# GitHub's form creates the release together with the tag. Files that it has are replaced as a whole, so that SHA256SUMS stays true.
+# The release already exists if the tag was created in GitHub's web form. All files are then replaced, so that they match SHA256SUMS.
 if release view >/dev/null 2>&1; then
   release upload --clobber build/publish/*
 else

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# manifests.sh OUT: the chart as stowage-VERSION.tgz, and what it renders as plain manifests for kubectl apply.
+# manifests.sh OUT: packages the chart as stowage-VERSION.tgz, and renders it into plain manifests for kubectl apply.
 #
 # REGISTRY   registry of the image, in the manifests and as the chart's default; empty: the container runtime's default
 # IMAGE_TAG  tag of the image, in the same places; empty: VERSION, the tag of a release

@@ -39,7 +39,7 @@ says_unpublished() {
     { [[ -n ${DENIED_MEANS_UNPUBLISHED:-} ]] && grep -qE "$denied" "$work/error"; }
 }
 
-# digest_of REPOSITORY: that of this version, or nothing if the registry says that it has none. Any other answer is an error.
+# digest_of REPOSITORY: prints the digest of this version, or nothing if it is not published. Any other registry error is fatal.
 digest_of() {
   if skopeo inspect --raw "docker://$1:$version" >"$work/manifest" 2>"$work/error"; then
     skopeo manifest-digest "$work/manifest"
@@ -58,7 +58,7 @@ build_images() {
   done
 }
 
-# By the files in it: helm package gives them new times.
+# Compares the unpacked files, because helm package gives them new timestamps and so changes the archive's digest.
 chart_is_the_published_one() {
   mkdir "$work/ours"
   tar -xf "$work/files/stowage-$version.tgz" -C "$work/ours"
@@ -88,7 +88,7 @@ check_checkout
 helm=$(find_helm)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-# A registry that does not answer is reported before an hour of compiling.
+# Check the registry first, so that an error shows before an hour of compiling.
 digest_of "$image" >/dev/null
 
 rm -rf build/publish

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# tarball.sh BUILD_DIR OUT: the plugin for any Linux, and its SBOM (docs/decisions/0024-packages.md). In the tarball:
+# tarball.sh BUILD_DIR OUT: packages the plugin for any Linux, with its SBOM (docs/decisions/0024-packages.md). The tarball contains:
 #
 #   kubectl-stowage            the launcher (packaging/launcher.c)
 #   lib/                       the plugin, its libraries and the loader
