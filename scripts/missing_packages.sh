@@ -26,7 +26,7 @@ else
 fi
 # Check the version here, because an older CMake would only say that it cannot read the presets.
 if version=$(cmake --version 2>/dev/null) && [[ $version =~ version\ (3\.([0-9]+)[0-9.]*) ]] && ((BASH_REMATCH[2] < 25)); then
-  echo "CMake 3.25 or newer is needed; this is ${BASH_REMATCH[1]}. README.md names the supported systems." >&2
+  echo "CMake 3.25 or newer is needed; this is ${BASH_REMATCH[1]}. CONTRIBUTING.md names the supported systems." >&2
   exit 1
 fi
 # The tests and the demo use the python3 in PATH, which may not be Debian's.
