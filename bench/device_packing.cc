@@ -1,5 +1,5 @@
 // How many devices the real scheduler allocates through ResourceClaims with each policy.
-// docs/background/benchmarks-gangs-and-devices.md has the method.
+// "Packing devices" in bench/README.md has the method and the figures.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 

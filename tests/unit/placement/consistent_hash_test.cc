@@ -1,5 +1,4 @@
-// Tests how many keys selectByHash moves and how evenly it spreads the load. The expected figures
-// are documented in docs/reference/scores.md.
+// Tests how many keys selectByHash moves and how evenly it spreads the load.
 #include "placement/consistent_hash/consistent_hash.h"
 
 #include <gtest/gtest.h>

@@ -180,7 +180,7 @@ TEST(GangStream, HoldForFirstAfterShortensTheLongestWait) {
   EXPECT_LT(waitsIn(stream, {1h, 10min}, 8h, 1).longest, waitsIn(stream, {}, 8h, 1).longest);
 }
 
-// Prints the table of docs/background/benchmarks-gangs-and-devices.md.
+// Prints the table of "The hold for the first gang" in bench/README.md.
 TEST(GangStream, DISABLED_Table) {
   constexpr int kSeeds = 4;
   for (const Stream& stream : {Stream{kMostlyGangs, 0.6},
