@@ -30,8 +30,9 @@ class EtcdAgentIt : public ::testing::Test {
     for (int i = 0; i < 3; ++i) {
       ASSERT_EQ(shard_.awaitInit(i), 0) << shard_.initLog(i);
       ASSERT_THAT(shard_.config(i), HasSubstr("initial-cluster-state: \"new\""));
-      shard_.startEtcd(i);
     }
+    // A member whose init is slower than the election of the others would find an existing cluster.
+    for (int i = 0; i < 3; ++i) shard_.startEtcd(i);
     for (int i = 0; i < 3; ++i) {
       ASSERT_THAT(shard_.askUntilDone(i, "join", nameOf(i)), kDone);
       ASSERT_THAT(shard_.askUntilDone(i, "post-restart", nameOf(i)), kDone);
