@@ -201,8 +201,8 @@ k wait --for=jsonpath='{.status.disruptionsAllowed}'=1 poddisruptionbudget --all
 k rollout status deployment -n shop --timeout=120s >/dev/null
 k get pods -A -o json >"$dir/left.json"
 
-say "What could this cluster save? kubectl stowage simulate --compare"
-stowage simulate --compare
+say "What could this cluster save? kubectl stowage simulate"
+stowage simulate
 
 say "Namespace shop opts in to rebalancing. The plan: kubectl stowage rebalance"
 k label namespace shop stowage.dev/rebalance=true >/dev/null
