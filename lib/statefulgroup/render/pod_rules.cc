@@ -74,9 +74,7 @@ class RuleWriter {
     }
     if (content.exclusive) addExclusiveRules(*content.exclusive);
     if (content.leader_spread == LeaderSpread::kPreferred && inputs_.first_of_shard) {
-      Json firsts = {{kGroupUidLabel, inputs_.group.uid.view()},
-                     {kOrdinalLabel, std::to_string(inputs_.replica.ordinal)}};
-      addPreferred("podAntiAffinity", term(kHostname, matching(std::move(firsts))), kLeaderWeight);
+      addPreferred("podAntiAffinity", term(kHostname, matching(ourOrdinal())), kLeaderWeight);
     }
     const bool spreads_group = !content.failure_domains.empty() && inputs_.shards > 1;
     if (spreads_group) spreadGroup();
@@ -88,8 +86,9 @@ class RuleWriter {
       if (domain.topology_key.view() == kHostname) {
         prefers_own_node = true;
       } else if (!wouldDisableTemplate(domain)) {
-        // With a constraint for each pair, Karpenter could put half of the group into one zone.
-        spreadEvenly(domain.topology_key.view(), isThreePairs() ? ourGroup() : ourShard());
+        // With a constraint for each of three pairs, Karpenter could put all leaders into one zone.
+        const bool by_ordinal = isThreePairs() && domainsOf(domain.topology_key) != 2;
+        spreadEvenly(domain.topology_key.view(), by_ordinal ? ourOrdinal() : ourShard());
       }
     }
     if (spreads_group || prefers_own_node)
@@ -113,12 +112,14 @@ class RuleWriter {
   // Schedulers ignore all of a pod's soft constraints on nodes that lack one of their labels. In a
   // cluster without nodes, an autoscaler will launch some that have the label.
   [[nodiscard]] bool wouldDisableTemplate(const FailureDomain& domain) const {
-    if (!template_spreads_ || inputs_.domains == nullptr) return false;
-    const auto count = [&](const Symbol& key) {
-      const auto found = inputs_.domains->find(key);
-      return found == inputs_.domains->end() ? 0 : found->second;
-    };
-    return count(Symbol(kHostname)) > 0 && count(domain.topology_key) == 0;
+    return template_spreads_ && domainsOf(Symbol(kHostname)) > 0 &&
+           domainsOf(domain.topology_key) == 0;
+  }
+
+  [[nodiscard]] int domainsOf(const Symbol& topology_key) const {
+    if (inputs_.domains == nullptr) return 0;
+    const auto found = inputs_.domains->find(topology_key);
+    return found == inputs_.domains->end() ? 0 : found->second;
   }
 
   void spreadEvenly(std::string_view topology_key, Json labels) {
@@ -169,8 +170,7 @@ class RuleWriter {
     addPreferred("podAntiAffinity", term(kZone, matching(group)), kGroupZoneWeight);
     addPreferred("podAntiAffinity", term(kHostname, matching(group)), kGroupNodeWeight);
     // All shards start and update in the same order, so their leaders tend to share an ordinal.
-    Json same_ordinal = group;
-    same_ordinal[std::string(kOrdinalLabel)] = std::to_string(inputs_.replica.ordinal);
+    const Json same_ordinal = ourOrdinal();
     addPreferred("podAntiAffinity", term(kZone, matching(same_ordinal)), kGroupZoneWeight);
     addPreferred("podAntiAffinity", term(kHostname, matching(same_ordinal)), kGroupNodeWeight);
     if (isThreePairs() && !inputs_.first_of_shard) joinZoneOfNextShard();
@@ -213,6 +213,10 @@ class RuleWriter {
   }
 
   [[nodiscard]] Json ourGroup() const { return {{kGroupUidLabel, inputs_.group.uid.view()}}; }
+  [[nodiscard]] Json ourOrdinal() const {
+    return {{kGroupUidLabel, inputs_.group.uid.view()},
+            {kOrdinalLabel, std::to_string(inputs_.replica.ordinal)}};
+  }
   [[nodiscard]] Json ourShard() const {
     return shardSelector(inputs_.group, inputs_.replica.shard);
   }

@@ -54,6 +54,7 @@ TEST_F(NewGroupNodes, MembersShareTheNodeIfNoOtherComes) {
 TEST_F(NewGroupNodes, ASinglePendingMemberDoesNotWait) {
   addMembers(1);
   addNode("first");
+  wait(kYieldPeriod);  // Every pod lets DaemonSets go first on a new node.
   EXPECT_EQ(boundTo("db-0"), "first");
 }
 
