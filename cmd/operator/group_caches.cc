@@ -13,6 +13,7 @@
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/roles.h"
 #include "statefulgroup/ports.h"
+#include "statefulgroup/quorum.h"
 
 namespace stowage::operator_cmd {
 
@@ -355,7 +356,9 @@ class GroupCaches::Informers {
   void reportUnspreadGroups(const std::vector<base::Symbol>& keys, bool initial) {
     for (const auto& group : groups_.cache().list()) {
       const kubeapi::Condition* spread = kubeapi::findCondition(group->status.conditions, "Spread");
-      if (spread == nullptr || spread->status == "True") continue;
+      // A pair in one zone counts as spread until a second zone appears.
+      const bool is_pair = statefulgroup::wantedVoters(group->spec) == 2;
+      if (spread == nullptr || (spread->status == "True" && !is_pair)) continue;
       const auto& domains = group->spec.topology.failure_domains;
       const bool concerned = std::any_of(domains.begin(), domains.end(), [&](const auto& domain) {
         return std::find(keys.begin(), keys.end(), domain.topology_key) != keys.end();

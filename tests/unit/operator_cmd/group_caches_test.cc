@@ -310,6 +310,21 @@ TEST_F(GroupCachesTest, AnUnreachableNodeRequeuesTheGroupsOnIt) {
             ObservedNode::State::kFenced);
 }
 
+TEST_F(GroupCachesTest, ANodeInANewZoneRequeuesAPairThatCountedAsSpread) {
+  begin();
+  Json pair = group("c", 2, "other");
+  pair["spec"]["replicas"] = 2;
+  pair["status"]["conditions"] = {
+      {{"type", "Spread"}, {"status", "True"}, {"reason", "Satisfied"}}};
+  api_.push("statefulgroups", "MODIFIED", pair);
+  expectReported(ElementsAre("other/c"));
+  ASSERT_TRUE(caches_.observe("other", "c"));
+  Json added = node("n2", "True");
+  added["metadata"]["labels"]["topology.kubernetes.io/zone"] = "b";
+  api_.push("nodes", "ADDED", added);
+  expectReported(ElementsAre("other/c"));
+}
+
 // Domains are counted again at once, without waiting for the next resync.
 TEST_F(GroupCachesTest, ANodeInAnotherDomainRequeuesGroupsOnItAndUnspreadOnes) {
   const auto in = [](Json one, const char* zone) {
