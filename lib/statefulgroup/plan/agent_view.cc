@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "statefulgroup/labels.h"
+#include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/roles.h"
 
 namespace stowage::statefulgroup {
@@ -88,6 +89,29 @@ bool wasBeingRemoved(const MemberPod& pod) {
          (joined != nullptr && joined->view() == kJoinedDuringRemoval);
 }
 
+bool hasRecordOfJoin(const Member& member) {
+  return isAnnotated(member, kJoinedAnnotation) ||
+         std::ranges::any_of(member.claims, [](const ObservedClaim& one) {
+           return one.claim && !one.quarantined() &&
+                  one.claim->meta.annotations.find(kJoinedAnnotation) != nullptr;
+         });
+}
+
+// removeShard may run for an hour, and must not block drains for that long.
+void excuseWaitingJoins(ShardView& shard, const Spec& spec) {
+  const bool removes = std::ranges::any_of(shard.members, [](const Member& member) {
+    return member.agent.last_hook && member.agent.last_hook->verb == HookVerb::kRemoveShard;
+  });
+  if (!removes || spec.membership.mode == kubeapi::group::HookMode::kNone) return;
+  for (Member& member : shard.members) {
+    if (member.hasPod() && !member.agent.joined && !member.agent.missing &&
+        !hasBegunToLeave(member, spec) && hasRecordOfJoin(member)) {
+      member.agent.joined = member.agent.join_waits = true;
+      member.membership = Membership::kMember;
+    }
+  }
+}
+
 // Both time limits ensure that a removal cannot block a drain forever.
 bool cannotHandOver(const Member& member, const Spec& spec, WallTime now) {
   const std::optional<HookRecord>& hook = member.agent.last_hook;
@@ -152,8 +176,9 @@ void observeAgent(Member& member, const Observed& observed) {
   member.agent.last_hook = hookRecordOf(pod);
   if (member.replica.shard < observed.desiredShards()) {
     if (wasBeingRemoved(pod)) member.agent.joined = false;
-    // After a revert, the budget is raised anyway until the members have joined again.
-    if (member.agent.last_hook) member.agent.last_hook->blocks_switchover = false;
+    // Without a `join` that waits for it, the operator does not see removeShard end.
+    if (member.agent.last_hook && spec.membership.mode == kubeapi::group::HookMode::kNone)
+      member.agent.last_hook->blocks_switchover = false;
   }
   if (observes(spec, member.agent.role.role)) {
     if (member.voter && hasRestartedSinceJoin(pod)) member.agent.joined = false;
@@ -162,6 +187,7 @@ void observeAgent(Member& member, const Observed& observed) {
 }
 
 void judgeAgents(ShardView& shard, const Spec& spec, WallTime now) {
+  excuseWaitingJoins(shard, spec);
   findMembersBehind(shard, spec);
   judgeRoles(shard, spec);
   markDeposedAsBehind(shard, spec, now);

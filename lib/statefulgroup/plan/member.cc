@@ -6,6 +6,7 @@
 #include <array>
 
 #include "statefulgroup/labels.h"
+#include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/revision.h"
 
 namespace stowage::statefulgroup {
@@ -81,10 +82,13 @@ std::optional<HookVerb> pendingHook(const Member& member, const Spec& spec) {
   const bool runs = member.phase == MemberPhase::kStarting || member.phase == MemberPhase::kReady ||
                     member.phase == MemberPhase::kAvailable;
   if (!runs || !member.wanted || member.agent.missing) return std::nullopt;
-  if (spec.membership.mode != HookMode::kNone && !member.agent.joined) return HookVerb::kJoin;
+  // A member that has begun to leave must not return to the consensus just before it is deleted.
+  if (spec.membership.mode != HookMode::kNone && !member.agent.joined)
+    return hasBegunToLeave(member, spec) ? std::nullopt : std::optional(HookVerb::kJoin);
   if (spec.health_gates.mode != GateMode::kNone && !member.agent.caught_up && member.available() &&
       member.settled())
     return HookVerb::kPostRestart;
+  if (member.agent.join_waits) return HookVerb::kJoin;
   return std::nullopt;
 }
 

@@ -109,6 +109,9 @@ struct MemberAgent {
   std::optional<HookRecord> last_hook;
   // The member leads, and its agent cannot switch over until removeShard has ended.
   bool cannot_hand_over = false;
+  // The member has joined before, and its next `join` waits for removeShard. It counts as joined
+  // meanwhile, so that it can take over from a drained leader.
+  bool join_waits = false;
   bool joined = false;     // it has answered `join`
   bool caught_up = false;  // it has answered `post-restart` for this run of the containers
   // The member is wanted, has an agent, and has not joined or caught up as the spec asks. Its pod

@@ -307,7 +307,8 @@ int ShardView::votersInSync() const {
 
 bool ShardView::available() const {
   return std::all_of(members.begin(), members.end(), [](const Member& member) {
-    return member.wanted ? member.inSync() && member.settled() : !member.hasPod();
+    return member.wanted ? member.inSync() && member.settled() && !member.agent.join_waits
+                         : !member.hasPod();
   });
 }
 

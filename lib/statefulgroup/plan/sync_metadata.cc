@@ -189,8 +189,12 @@ Outcome setRoles(PlanDraft& draft) {
 // until then.
 Outcome askAgents(PlanDraft& draft) {
   const bool disrupts = draft.disruptsPod();
+  const bool switches_over = draft.any(isSwitchingOver);
   for (const Member& member : draft.shard.members) {
-    const auto verb = disrupts ? blockingHook(member, draft.spec) : pendingHook(member, draft.spec);
+    // A leader that is switching over needs a successor that has caught up, even an outdated one.
+    const bool may_succeed = switches_over && member.agent.joined && !isSwitchingOver(member);
+    const auto verb = disrupts && !may_succeed ? blockingHook(member, draft.spec)
+                                               : pendingHook(member, draft.spec);
     if (verb) draft.note(AskMember{member.replica, member.pod, *verb}, "it has started");
     if (member.agent.caught_up && hasUndeletedPod(member) && !disrupts &&
         member.pod->meta.annotations.find(kCaughtUpRunAnnotation) == nullptr)

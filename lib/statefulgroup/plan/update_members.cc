@@ -122,7 +122,7 @@ void updateMember(PlanDraft& draft, const Member& member, InPlace method, std::s
 Outcome updateUnjoinedMembers(PlanDraft& draft) {
   const bool unjoined = draft.any([&](const Member& member) {
     return draft.spec.membership.mode != HookMode::kNone && !member.agent.joined &&
-           isOutdatedAndUnanswered(member, draft.spec);
+           !hasBegunToLeave(member, draft.spec) && isOutdatedAndUnanswered(member, draft.spec);
   });
   const bool leaving = draft.any([](const Member& member) {
     return hasUndeletedPod(member) && !member.wanted && !member.available();

@@ -118,7 +118,13 @@ HookAnswer SimulatedAgents::ask(const HookRequest& request) {
       return {Kind::kWorking, "agent." + hook + " has not reached this pod yet"};
     start(agent, request, key);
   }
-  if (agent.finished.contains(key)) return {};
+  if (agent.finished.contains(key)) {
+    const std::string subject = request.subject.meta.name.str();
+    if (request.verb == HookVerb::kLeave && !request.shard.cancelled && members.contains(subject))
+      violations.push_back("the operator relies on a leave of " + subject +
+                           ", which has joined since");
+    return {};
+  }
   if (agent.running)
     return {.kind = Kind::kWorking,
             .message = "the hook is running",

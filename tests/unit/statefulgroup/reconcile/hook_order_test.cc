@@ -174,6 +174,48 @@ TEST_P(HookOrdering, ARemovalDoesNotStartAgainWhileItRunsInATerminatingPod) {
   EXPECT_THAT(agents.started, Contains("remove-shard db-1-1"));
 }
 
+TEST_P(HookOrdering, AFollowerThatRestartsDuringARemovalCanTakeOverFromADrainedLeader) {
+  beginRemoval(3000);
+  cluster.end("db-1-1", "Failed");
+  runFor(10);
+  hanging = {"db-1-0"};
+  EXPECT_NE(drain("db-1-0", GetParam() ? 320 : 5), "not evicted");
+  runFor(5);
+  // An agent of version 0.4.0 cannot hand over before the hook has ended.
+  EXPECT_EQ(roleOf("db-1-1"), GetParam() ? "follower" : "leader");
+}
+
+TEST_P(HookOrdering, ARevertedRemovalThatStillRunsDoesNotBlockADrain) {
+  beginRemoval(3000);
+  change("shards", 2);
+  EXPECT_EQ(condition("Ready"), "False/Progressing");
+  EXPECT_NE(drain("db-1-0", GetParam() ? 320 : 5), "not evicted");
+  runFor(20);
+  EXPECT_THAT(agents.emptied_shards, IsEmpty());
+}
+
+TEST_P(HookOrdering, AMemberThatIsLeavingDoesNotJoinAgainWhenItsShardReturns) {
+  change("replicas", 3);
+  take(HookVerb::kLeave, 30);
+  take(HookVerb::kRemoveShard, 30);
+  spec["retainedClaimPolicy"] = "Reuse";
+  spec["shards"] = 1;
+  change("replicas", 2);
+  spec["shards"] = 2;
+  change("replicas", 3, 120);
+  EXPECT_THAT(agents.started, Contains("leave db-1-2"));
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
+// No role has an update priority, so the leader is updated first because of its ordinal.
+TEST_P(HookOrdering, AnAddedSyncCheckDoesNotLeaveTheLeaderWithoutASuccessor) {
+  cluster.setRole("db-0-0", "follower");
+  cluster.setRole("db-0-1", "leader", 2);
+  spec["agent"]["postRestart"]["command"] = {"true"};
+  change("shards", 2, 120);
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
 TEST_P(HookOrdering, ARemovalDoesNotHoldUpTheDrainOfAFollower) {
   beginRemoval(3000);
   EXPECT_EQ(drain("db-1-1", 5), "follower");
