@@ -5,9 +5,11 @@
 // `switchover`. A `switchover` does not wait for them, because its pod may be about to stop. None
 // of these four runs again once its operation has succeeded.
 //
-// One call gets the result of a gate or a failure. The call after it runs the hook again.
-// Thread safety: any thread. Ownership: steps and clock outlive it. Destroying it ends the hooks
-// that run in the background.
+// A failure, or the result of `preDisruption` or `postRestart`, is reported to only one call. The
+// next call runs the hook again.
+//
+// HookRunner is thread safe. `steps` and `clock` must outlive it. Destroying it ends the hooks that
+// run in the background.
 #pragma once
 
 #include <array>
@@ -53,8 +55,8 @@ class HookRunner {
     std::string key;
     std::string hook;
     bool running = false;
-    std::optional<hookserver::Reply> result;  // until a call has taken it
-    std::string last_failure;                 // of this key
+    std::optional<hookserver::Reply> result;  // It is kept until a call has reported it.
+    std::string last_failure;                 // The last failure for the same key.
     base::SteadyTime ended;
     std::jthread thread;
   };
@@ -73,9 +75,10 @@ class HookRunner {
   std::atomic<std::int64_t> last_term_ = 0;
   base::Mutex mutex_;
   std::condition_variable_any ended_;
-  std::string role_failure_ GUARDED_BY(mutex_);  // the last one that was logged
+  std::string role_failure_ GUARDED_BY(mutex_);  // The last failure that was logged.
   FinishedOperations finished_ GUARDED_BY(mutex_);
-  std::array<Run, 4> runs_ GUARDED_BY(mutex_);  // last: their threads use the members above
+  // This is the last member, because its threads use the others until they are joined.
+  std::array<Run, 4> runs_ GUARDED_BY(mutex_);
 };
 
 }  // namespace stowage::agent

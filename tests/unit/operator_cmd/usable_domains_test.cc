@@ -32,7 +32,7 @@ class UsableZones : public ::testing::Test {
   statefulgroup::UsableDomains count_ = usableDomainsOf([this] { return nodes_; });
 };
 
-TEST_F(UsableZones, SelectorsAndLastingTaintsLimitThem) {
+TEST_F(UsableZones, ExcludeZonesWhoseNodesThePodDoesNotSelectOrTolerate) {
   addNode("a", "pool", "db");
   addNode("b", "pool", "db", "node.kubernetes.io/not-ready");
   addNode("c", "pool", "web");
