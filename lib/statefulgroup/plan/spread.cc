@@ -110,7 +110,7 @@ SpreadFinding judgeSpread(const std::vector<ShardView>& shards, const Spec& spec
       SpreadFinding finding =
           judgeShard(shard, domain, spec, counted == domains.end() ? 0 : counted->second, usable);
       if (finding.kind == SpreadFinding::Kind::kSkewed) return finding;
-      if (finding.kind > worst.kind) worst = std::move(finding);
+      if (finding.kind >= worst.kind) worst = std::move(finding);
     }
   }
   return worst;

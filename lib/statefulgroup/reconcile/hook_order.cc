@@ -145,7 +145,7 @@ HookAnswer::Kind HookOrder::outcomeOf(const Question& question, const Member& ot
 std::string HookOrder::awaitEnd(const Question& question, const Member& other) {
   const HookRecord record = *recordOf(other);
   const std::string_view pod = other.pod->meta.name.view();
-  const std::string waits = fmt::format("waiting for {} in {} to end", text(record.verb), pod);
+  std::string waits = fmt::format("waiting for {} in {} to end", text(record.verb), pod);
   const bool is_recent =
       record.start <= context_.now && context_.now - record.start < kShortestTurn;
   if (question.verb == HookVerb::kJoin && record.verb != HookVerb::kJoin && is_recent) return waits;

@@ -113,7 +113,7 @@ TEST(EtcdJson, RequestsAreEncodedForTheGateway) {
 }
 
 // A truncated or corrupted response is either decoded or rejected, and never crashes the agent.
-RC_GTEST_PROP(EtcdJson, CorruptedResponsesNeverCrashTheDecoder, (std::string junk)) {
+RC_GTEST_PROP(EtcdJson, CorruptedResponsesNeverCrashTheDecoder, (const std::string& junk)) {
   std::string body = kStatus;
   const auto at = *rc::gen::inRange<std::size_t>(0, body.size());
   body.replace(at, *rc::gen::inRange<std::size_t>(0, 20), junk);

@@ -276,7 +276,7 @@ TEST(RevisionHash, MatchesItsFixedValues) {
 }
 
 RC_GTEST_PROP(RevisionHash, IsValidInNamesAndDiffersForDifferentData,
-              (std::string a, std::string b)) {
+              (const std::string& a, const std::string& b)) {
   const std::string hash = revisionHash(a, 0);
   RC_ASSERT(hash.size() == 10U);
   RC_ASSERT(hash.find_first_not_of("bcdfghjklmnpqrstvwxz2456789") == std::string::npos);
