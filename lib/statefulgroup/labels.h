@@ -43,7 +43,7 @@ inline constexpr std::string_view kAnswerAnnotation = "stowage.dev/answer";
 // its start. The first is also set on one of its claims, which outlives the pod. If the same pod
 // joins again, its value is runOf().
 inline constexpr std::string_view kJoinedAnnotation = "stowage.dev/joined";
-// The value of kJoinedAnnotation if the member was told that its shard is being removed.
+// kJoinedAnnotation has this value if `join` succeeded during the removal of the shard.
 inline constexpr std::string_view kJoinedDuringRemoval = "during-removal";
 inline constexpr std::string_view kCaughtUpAnnotation = "stowage.dev/caught-up";
 // Identifies the run of the containers that has caught up (runOf() in plan/member.h). If it is

@@ -68,7 +68,7 @@ TEST_F(PreemptionTest, ASpreadConstraintIsSatisfiedOnceTheVictimIsTerminating) {
 }
 
 // kube-scheduler considers the port free once one of its users is removed, and would evict that pod
-// in vain.
+// although the other user still blocks the port.
 TEST_F(PreemptionTest, AHostPortThatTwoPodsUseIsFreedOnlyByEvictingBoth) {
   h.add(node("n"));
   h.add(running("low", "n", "1").hostPort(80));
