@@ -186,6 +186,7 @@ TEST(DeviceSelector, FailsIfAValueGrowsTooLarge) {
   EXPECT_THAT(outcome("['a']" + times(5, ".map(x, x.replace('', x))") + " == []"), too_large);
 }
 
+// Steps measure the work of an evaluation. outcome() allows 200,000 steps.
 TEST(DeviceSelector, ExpensiveExpressionsRunOutOfSteps) {
   EXPECT_EQ(outcome(times(40, "[1, 2].all(x, ") + "true" + times(40, ")") + " || true"),
             "out of steps");

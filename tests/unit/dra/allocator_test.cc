@@ -1,5 +1,5 @@
-// Tests the allocator with the claims of real drivers, and in cases that tests/conformance cannot
-// compare with kube-scheduler.
+// Tests the allocator with the claims of real drivers. Also covers the cases in which
+// tests/conformance cannot compare the allocator with kube-scheduler.
 #include "unit/dra/cluster.h"
 
 namespace stowage::dra {

@@ -1,4 +1,5 @@
-// An inventory that has the DeviceClasses of real drivers, with helpers to allocate from it.
+// Cluster wraps an Inventory that has the DeviceClasses of real drivers, and adds helpers that
+// allocate devices from it.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -42,6 +43,7 @@ struct Cluster {
     return ask({testing::deviceClaim({request})}, options, node);
   }
 
+  // Allocates devices on node n1, and records them as in use.
   kubeapi::Allocation take(const kubeapi::DeviceSubRequest& request) {
     ask(request);
     inventory.hold(last.allocations.at(0));

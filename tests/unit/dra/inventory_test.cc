@@ -62,7 +62,7 @@ TEST(Inventory, DetectsDevicesCapacityAndCountersThatAreAllocatedTwice) {
   EXPECT_EQ(conflict(migPartitions("1g.5gb"), migPartitions("2g.10gb")), "gpu-0-mig-1g5gb-19-0");
 }
 
-TEST(Inventory, TheNewestClassServesAnExtendedResource) {
+TEST(Inventory, AnExtendedResourceMapsToTheNewestDeviceClassThatDeclaresIt) {
   Cluster cluster;
   const auto serving = [&](const char* resource) {
     const auto* found = cluster.inventory.classServing(resource);

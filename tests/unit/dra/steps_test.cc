@@ -1,5 +1,5 @@
-// The allocator has a budget of steps so that no claim can block the scheduling thread. Ordinary
-// claims must get a result within that budget.
+// The allocator counts its work in steps and stops at a limit (the budget), so that no claim can
+// block the scheduling thread. Ordinary claims must get a result within that budget.
 #include "base/rng.h"
 #include "unit/dra/cluster.h"
 

@@ -38,7 +38,7 @@ TEST(AttemptTrace, ShowsTheQueueAndBindSpansOfAScheduledPod) {
   harness.confirmAll();
   ASSERT_EQ(harness.traces.traces.size(), 1U);
   const base::Trace& trace = harness.traces.traces[0];
-  // The manual clock does not advance during the decision, so its phases have no spans.
+  // The manual clock does not advance while a node is selected, so Filter and Score have no spans.
   EXPECT_THAT(namesOf(trace), ElementsAre("queue", "Bind"));
   EXPECT_EQ(trace.whole.ended - trace.whole.began, 5s);
   EXPECT_EQ(trace.parts[0].ended - trace.parts[0].began, 2s);

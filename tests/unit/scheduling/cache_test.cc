@@ -1,4 +1,5 @@
-// Tests that the requests that the cache sums for each node match its pods, in any order of events.
+// The cache keeps the sum of pod requests for each node. These tests check that the sums stay
+// correct for any order of events.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
@@ -143,7 +144,7 @@ TEST(UsedPorts, DetectsConflictsInBothDirections) {
     taken.add({c.taken});
     wanted.add({c.wanted});
     EXPECT_EQ(taken.conflictsWith(wanted), c.conflict) << c.taken.ip.view() << c.wanted.ip.view();
-    // The check iterates over the smaller set, so extra ports make it iterate over the other one.
+    // conflictsWith() iterates over the smaller set. Enlarge `taken` to test the other direction.
     for (int port = 1000; port < 1010; ++port) taken.add({{"0.0.0.0", "TCP", port}});
     EXPECT_EQ(taken.conflictsWith(wanted), c.conflict);
   }
@@ -164,7 +165,7 @@ TEST(UsedPorts, CountsPodsThatHoldTheSamePort) {
   EXPECT_TRUE(ports.empty());
 }
 
-// The model's record of a pod's node and requests.
+// The expected node and requests of a pod, which the test compares with the cache.
 struct ModelPod {
   std::string node;
   std::int64_t cpu = 0;

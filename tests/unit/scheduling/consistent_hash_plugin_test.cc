@@ -166,16 +166,16 @@ TEST(ConsistentHash, ARollingUpdateKeepsEveryPodOnItsNode) {
   cluster.create(20, 4, "a");
   const Places before = cluster.places();
   EXPECT_LE(cluster.fullest(), 6);  // 1.5 times the mean of 4
-  // New nodes change the ranking of some keys, but the update must still leave the pods where they
-  // are.
+  // Adding nodes changes which nodes the hash prefers for some Deployments. The update must still
+  // place each new pod on the node of an old one.
   for (int i = 20; i < 22; ++i) cluster.h.add(node(i));
   cluster.restart(20, 4, "a", "b");
   EXPECT_EQ(cluster.places(), before);
   EXPECT_LE(cluster.fullest(), 6);
 }
 
-// Replicas without a spread constraint fill the top-ranked nodes of their key. If other pods take
-// that capacity during the update, a few replicas move.
+// Without a spread constraint, replicas fill the nodes that the hash ranks highest for their
+// Deployment. If other pods take that capacity during the update, a few replicas move.
 TEST(ConsistentHash, ARollingUpdateMovesFewPodsIfReplicasShareNodes) {
   Cluster cluster(20);
   cluster.create(20, 4, "a");
@@ -240,7 +240,8 @@ TEST(ConsistentHash, ExplainsWhyItSelectedTheNode) {
   EXPECT_EQ(found.scores.back().plugin, "ConsistentHash");
 }
 
-// After many changes, the incrementally updated loads must equal loads that are computed afresh.
+// PlacedLoads updates each node's load incrementally. After many changes, the loads must equal
+// those that a new PlacedLoads computes from the cache.
 TEST(ConsistentHash, PlacedLoadsStayConsistentWithTheCache) {
   base::Rng rng(1);
   scheduling::ClusterCache cache;
@@ -291,7 +292,7 @@ TEST(PodKey, StaysTheSameWhenPodsAreRecreated) {
   EXPECT_EQ(ownerKey(*makePod("run-x7k2p").build()), "Pod default/run-");
 }
 
-TEST(PodKey, IsALabelOrTheImagesIfTheProfileSaysSo) {
+TEST(PodKey, UsesALabelOrTheImagesIfConfigured) {
   const kubeapi::PodPtr pod = makePod("p")
                                   .label("model", "llama")
                                   .image("registry.example.com:5000/serve:v2")

@@ -1,5 +1,6 @@
-// Tests pods without spread constraints of their own: which pods count as their siblings, and how a
-// profile's default constraints spread them.
+// Tests how a profile's default constraints spread pods that have no spread constraints of their
+// own. A pod is spread apart from its siblings: the pods that its Services and its controller
+// select.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -206,13 +207,15 @@ std::size_t nodesUsed(bool system, int services, int replicas) {
   return used.size();
 }
 
-// This is why Stowage's default profile has no default constraints. See docs/decisions/0007.
+// The default constraints of kube-scheduler use more nodes, which is why Stowage's default profile
+// has none. See docs/decisions/0007-default-spreading.md.
 TEST(DefaultSpreading, UpstreamsDefaultConstraintsWouldUseMoreNodes) {
   struct Row {
     int services, replicas;
     std::size_t without, with_upstreams;
   };
-  // Packing alone uses at most one extra node, so that each Service runs on two nodes.
+  // Without default constraints, Packing uses at most one more node than the pods need. It does so
+  // to run each Service on two nodes.
   for (const Row& row : {Row{1, 12, 2, 3},
                          {1, 20, 2, 4},
                          {10, 3, 3, 3},

@@ -1,6 +1,7 @@
-// Every input of a filter needs an event that reports its change. These tests check that the table
-// in lib/scheduling/plugins/README.md matches the filters' events, and that easily overlooked
-// changes requeue pending pods long before the five-minute flush.
+// When anything that a filter reads changes, an event must requeue the pods that the filter
+// rejected. These tests check that lib/scheduling/plugins/README.md lists each filter's events
+// correctly. They also check that easily overlooked changes requeue pods long before the periodic
+// retry after five minutes.
 #include <gtest/gtest.h>
 
 #include <array>

@@ -1,5 +1,5 @@
-// Some pods, such as CI runners, start further pods that must run on the same node. These tests
-// check that Packing leaves capacity for those followers.
+// Some pods, such as CI runners, start further pods (followers) that must run on the same node.
+// These tests check that the Packing plugin leaves capacity for the followers.
 #include "conventions/followed_pods.h"
 
 #include "unit/scheduling/packing_cluster.h"
@@ -38,7 +38,7 @@ TEST_F(FollowedPods, CiPodsAreRecognisedUnlessTheAnnotationOverridesIt) {
             (PodsByNode{{"full", 1}}));
 }
 
-TEST_F(FollowedPods, ABurstIsDividedByFreeCapacityDespitePreferredAntiAffinity) {
+TEST_F(FollowedPods, CiPodsAreSpreadByFreeCapacityDespitePreferredAntiAffinity) {
   addWithFree("full", 200);
   addWithFree("half", 4400);
   addWithFree("most", 6600);
@@ -87,7 +87,7 @@ TEST_F(FollowedPods, AnnotatingARunningPodTakesEffect) {
   EXPECT_EQ(place(1, wanting(100)), (PodsByNode{{"other", 1}}));
 }
 
-TEST_F(FollowedPods, GpuNodesAreUsedOnlyWhenTheOthersRunShort) {
+TEST_F(FollowedPods, GpuNodesAreUsedOnlyWhenOtherNodesLackCapacity) {
   add(sized("gpu", 64).allocatable(kGpu, "8"));
   addWithFree("plain", 8000);
   EXPECT_EQ(place(1, runner()), (PodsByNode{{"plain", 1}}));

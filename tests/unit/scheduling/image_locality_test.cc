@@ -37,8 +37,8 @@ std::unique_ptr<Shape> shapeOf(const kubeapi::Pod& pod, int minor = 36) {
       scheduling::shapeSpecOf(pod, true, kubeapi::schedulerFeatures(minor)));
 }
 
-// Node a has the images app and side, b has app and big, c has data, d has none, and e has big and
-// tiny.
+// The nodes have these images: a has "app" and "side", b has "app" and "big", c has "data", and e
+// has "big" and "tiny". Node d has no image.
 class FiveNodes : public ::testing::Test {
  protected:
   void SetUp() override {
@@ -212,6 +212,7 @@ TEST(ImageLocality, PodsPreferTheNodesThatCurrentlyHaveTheirImage) {
   EXPECT_EQ(h.boundTo("fourth"), "c");
 }
 
+// Pods with the same shape share cached filter results and scores.
 TEST(ImageLocality, DifferentImagesGiveDifferentShapesOnlyIfImagesAreScored) {
   const auto a = scheduling::shapeSpecOf(*makePod("p").image("a").build());
   const auto b = scheduling::shapeSpecOf(*makePod("p").image("b").build());

@@ -103,7 +103,7 @@ TEST_F(KnownFailuresTest, AnUnchangedMessageIsRepeatedAsAnEventOnlyAfterHalfAnHo
   EXPECT_THAT(h_.notes("FailedScheduling"), SizeIs(4)) << "the API server keeps events for an hour";
 }
 
-TEST_F(KnownFailuresTest, ALargerPodIsTriedForItsOwnMessageOnceTheQueueIsIdle) {
+TEST_F(KnownFailuresTest, ASkippedLargerPodGetsItsOwnAttemptOnceTheQueueIsIdle) {
   h_.add(host("n"));
   const auto big = [](const std::string& name, const char* cpu, const char* memory) {
     auto pod = makePod(name).cpu(cpu).memory(memory);
@@ -219,8 +219,8 @@ void PrintTo(const Case& c, std::ostream* out) { *out << c.what; }
 
 class AnotherPod : public ::testing::TestWithParam<Case> {};
 
-// The changed pod needs its own attempt, whether or not it fits. The failure of replica 1 must not
-// be reused for it.
+// The changed pod needs its own attempt, whether or not it fits. The scheduler must not reuse the
+// failed result of replica 1 for it.
 TEST_P(AnotherPod, IsTriedIfItDiffersFromThePodThatFailed) {
   SchedulerHarness h;
   h.add(host("n"));
@@ -254,10 +254,10 @@ INSTANTIATE_TEST_SUITE_P(
 
 // ---- placements are the same with and without skipping ----
 
-// Two schedulers receive the same random changes, and only one of them skips known failures. Pods
-// that are not replicas of each other get distinct labels. Otherwise a pod could be deferred
-// because a smaller pod has failed, and its later attempt could change when it is requeued.
-// soak_test.cc covers such pods.
+// Sends the same random changes to two schedulers. Only one of them skips the attempt for a pod
+// after an equivalent pod has failed. Pods that are not replicas of each other get distinct labels.
+// Without these labels, the failure of a smaller pod could postpone a pod's attempt, and the two
+// schedulers would requeue that pod at different times. soak_test.cc covers that case.
 class Twins {
  public:
   explicit Twins(std::uint64_t seed)

@@ -1,6 +1,6 @@
-// Tests pods with long lists in their affinity and spread rules: when they are refused, how much
-// memory they use once placed, and that it is freed afterwards. Costs are counted in entries, not
-// measured in time.
+// Tests pods with long lists in their affinity and spread rules. The tests check when such a pod is
+// refused, how much memory it uses once placed, and that its removal frees the memory. They count
+// list entries instead of measuring time.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -135,6 +135,8 @@ TEST(LongListTest, AllListsCountTogether) {
 
 // ---- cached predicates ----
 
+// PodCounters caches how many pods match a predicate, such as an affinity term. A predicate is
+// short or long, depending on the number of entries in its lists.
 class KeptPredicates : public ::testing::Test {
  protected:
   // Counts the pods that match a term, as the scheduling attempt of a short-lived pod would.

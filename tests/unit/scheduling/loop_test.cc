@@ -96,8 +96,8 @@ TEST_F(LoopTest, AppliesInputButDecidesNothingAsAStandby) {
   EXPECT_TRUE(binder_.waitFor(100));
 }
 
-// Only a scheduling pass clears the timer for a PodGroup's status. Before the caches have synced,
-// that expired timer must not keep waking the loop.
+// The PodGroup sets a timer for its status update, and only a scheduling pass clears that timer. No
+// pass runs before the caches have synced, so the expired timer must not keep waking the loop.
 TEST_F(LoopTest, ALeaderDoesNotSpinBeforeItsCachesHaveSynced) {
   struct CountingClock final : base::Clock {
     [[nodiscard]] base::SteadyTime now() const override {

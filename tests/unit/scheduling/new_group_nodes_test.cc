@@ -1,4 +1,6 @@
-// The pending members of a sharded StatefulGroup wait once for all nodes that an autoscaler adds.
+// An autoscaler adds one node for each pending member of a sharded StatefulGroup, but the nodes
+// become ready one by one. Each member waits once for more nodes, so that the members do not all
+// land on the first one.
 #include <gmock/gmock.h>
 
 #include "testing/scheduling/scheduler_harness.h"
@@ -54,7 +56,7 @@ TEST_F(NewGroupNodes, MembersShareTheNodeIfNoOtherComes) {
 TEST_F(NewGroupNodes, ASinglePendingMemberDoesNotWait) {
   addMembers(1);
   addNode("first");
-  wait(kYieldPeriod);  // Every pod lets DaemonSets go first on a new node.
+  wait(kYieldPeriod);  // On a new node, every bind is delayed for DaemonSet pods.
   EXPECT_EQ(boundTo("db-0"), "first");
 }
 

@@ -60,8 +60,8 @@ class NodeBoundPods : public PackingCluster {
   std::string nodeFor(const PodBuilder& pod) {
     return harness().scheduler->inspect(pod.build(), {}).chosen.str();
   }
-  // Returns the millicores of the largest other pod that is still placed on `home`, in steps of
-  // 250.
+  // Returns the largest CPU request, in millicores, with which an unrelated pod is still placed on
+  // `home`. It tries multiples of 250.
   int openToOthers() {
     for (int millicores = 250;; millicores += 250) {
       const auto found = harness().scheduler->inspect(
@@ -71,7 +71,7 @@ class NodeBoundPods : public PackingCluster {
   }
 };
 
-TEST_F(NodeBoundPods, ARunningPodKeepsAQuarterOfItsRequestsFree) {
+TEST_F(NodeBoundPods, ARunningPodReservesAnExtraQuarterOfItsRequests) {
   harness().add(database("StatefulSet").claim("data-db-0"));
   EXPECT_EQ(openToOthers(), 4500);
 }
@@ -118,7 +118,7 @@ TEST_F(NodeBoundPods, ADeploymentReservesForItsNewestRevisionAndItsSurgePod) {
   EXPECT_EQ(openToOthers(), 7000);
 }
 
-TEST_F(NodeBoundPods, ThePodOfAnOperatorIsRememberedUntilItsClaimIsDeleted) {
+TEST_F(NodeBoundPods, AnOperatorsDeletedPodReservesCapacityUntilItsClaimIsDeleted) {
   harness().add(database("Cluster").claim("data-db-0"));
   harness().update(database("Cluster").claim("data-db-0").terminating());
   EXPECT_EQ(openToOthers(), 4500);
@@ -149,7 +149,7 @@ TEST_F(NodeBoundPods, APodIsNodeBoundWhileOnlyOneNodeCanUseItsVolume) {
   EXPECT_EQ(openToOthers(), 5000);
 }
 
-TEST_F(NodeBoundPods, DaemonSetsJobsAndEphemeralVolumesDoNotCount) {
+TEST_F(NodeBoundPods, PodsOfDaemonSetsOrJobsOrWithEphemeralVolumesReserveNothing) {
   PodBuilder ephemeral = database("StatefulSet");
   kubeapi::PodVolume& volume = ephemeral.edit().spec.volumes.emplace_back();
   volume.name = "scratch";

@@ -1,4 +1,4 @@
-// A fixture that places pods with Packing, through the whole scheduler.
+// A fixture that runs a whole scheduler with the Packing plugin, with helpers that place pods.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -18,7 +18,8 @@ class PackingCluster : public ::testing::Test {
  protected:
   static constexpr const char* kGpu = "nvidia.com/gpu";
 
-  // Changes take effect only if they are made before the first node is added.
+  // Returns the plugin's arguments. Change them before adding the first node, or they have no
+  // effect.
   scheduling::PackingArgs& args() { return options_.profile.args.edit<scheduling::PackingArgs>(); }
   SchedulerHarness& harness() {
     if (harness_ == nullptr) harness_ = std::make_unique<SchedulerHarness>(options_);

@@ -44,8 +44,8 @@ TEST(PackingMetrics, CostIsOnePerCoreAnEighthPerGibAnd32PerGpu) {
   EXPECT_DOUBLE_EQ(packingOf(cache).empty.cost, 3);
 }
 
-// The average pod requests 2 cores and 3 GiB. Node "full" has free cores, but too little memory for
-// such a pod.
+// Free capacity is stranded if the average pod cannot use it. Here that pod requests 2 cores and 3
+// GiB. Node "full" has 6 free cores, but too little memory for such a pod.
 TEST(PackingMetrics, CapacityIsStrandedIfAnotherResourceIsExhausted) {
   ClusterCache cache;
   cache.setNode(makeNode("full").cpu("8").memory("6Gi"));

@@ -68,7 +68,7 @@ TEST_P(PackingInBothModes, NodesWithARareLabelAreKeptFreeBeforeAnyPodSelectsIt) 
   EXPECT_EQ(place(32, wanting(1000)).count("special"), 0U);
 }
 
-TEST_F(PackingCluster, PodsOfOtherSchedulersShowWhichNodesAreInDemand) {
+TEST_F(PackingCluster, APodAvoidsAPoolThatPodsOfAnotherSchedulerSelect) {
   add(sized("wanted", 16).label("pool", "a"));
   add(sized("other", 16).label("pool", "b"));
   harness().add(wanting(8000, "db").scheduler("other").nodeSelector("pool", "a").node("wanted"));
@@ -137,6 +137,7 @@ TEST_F(PackingCluster, AvoidingANodeWithEvictionsDoesNotPutReplicasTogether) {
   EXPECT_EQ(deploy(2, wanting(100)), (PodsByNode{{"a", 1}, {"b", 1}}));
 }
 
+// Spare capacity is the percentage of each node that Packing tries to leave free.
 TEST_P(PackingInBothModes, SpareCapacityStaysFreeUntilPodsFitNowhereElse) {
   args().spare_capacity_percent = 25;
   for (const char* name : {"a", "b"}) add(sized(name, 8));
@@ -165,7 +166,7 @@ TEST_F(PackingCluster, SpareCapacityDoesNotSendALargePodToALargerNode) {
   EXPECT_EQ(place(1, wanting(3700)), (PodsByNode{{"small", 1}}));
 }
 
-TEST_F(PackingCluster, SpareCapacityIsUsedBeforeAPoolThatRunsShort) {
+TEST_F(PackingCluster, SpareCapacityIsUsedBeforeAPoolThatOtherPodsNeed) {
   args().spare_capacity_percent = 25;
   add(sized("wanted", 32).label("pool", "a"));
   add(sized("other", 32));
@@ -205,7 +206,7 @@ TEST_F(PackingCluster, NoMoreExpensiveNodeIsUsedToReachAnotherZone) {
   EXPECT_EQ(deploy(2, wanting(1000)), (PodsByNode{{"a1", 1}, {"a2", 1}}));
 }
 
-TEST_F(PackingCluster, SoftSpreadingIsKeptAmongNodesInUse) {
+TEST_F(PackingCluster, AScheduleAnywayConstraintIsHonouredAmongNodesInUse) {
   for (const char* zone : {"x", "y", "z"}) add(sized(zone, 16).zone(zone));
   run(6000, "x");
   for (const char* zone : {"y", "z"}) run(100, zone);
@@ -235,7 +236,7 @@ TEST_F(PackingCluster, ReplicasOnTwoNodesUseNoFurtherEmptyNode) {
   EXPECT_EQ(deploy(5, wanting(1000)), (PodsByNode{{"a", 1}, {"b", 4}}));
 }
 
-TEST_F(PackingCluster, ReplicasTakeASecondZoneAmongTheNodesInUse) {
+TEST_F(PackingCluster, ReplicasSpreadToASecondZoneOnlyIfItHasANodeInUse) {
   for (const std::string name : {"a1", "a2", "a3", "b1", "c1"})
     add(sized(name, 16).zone(name.substr(0, 1)));
   for (const char* name : {"a1", "a2", "a3"}) run(12000, name);
@@ -255,7 +256,7 @@ TEST_F(PackingCluster, NoNodeOrZoneGetsTheMajorityOfAStatefulSet) {
   EXPECT_EQ(members["c1"], 1);
 }
 
-TEST_F(PackingCluster, WithoutZonesTheMembersOfAStatefulSetTakeThreeNodesInUse) {
+TEST_F(PackingCluster, WithoutZonesAStatefulSetSpreadsOverThreeNodesInUse) {
   for (const char* name : {"a", "b", "c"}) add(sized(name, 16));
   for (const char* name : {"a", "b"}) run(12000, name);
   run(1000, "c");
@@ -315,6 +316,7 @@ TEST_F(PackingCluster, ReplicasThatShareAReadWriteOnceClaimStayTogether) {
   EXPECT_EQ(deploy(2, wanting(100).claim("many")), (PodsByNode{{"a", 1}, {"b", 1}}));
 }
 
+// A pinned pod cannot be moved, so it keeps its node in use.
 PodBuilder pinned(PodBuilder pod) { return pod.annotation("stowage.dev/movable", "false"); }
 
 TEST_F(PackingCluster, PinnedPodsJoinEachOtherButReplicasStayApart) {

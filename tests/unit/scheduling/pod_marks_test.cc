@@ -13,6 +13,7 @@ PodBuilder podOfA(const char* kind, const char* empty_dir = nullptr) {
   if (empty_dir != nullptr) pod.edit().spec.local_volumes = {{empty_dir, false}};
   return pod;
 }
+// A pod is pinned if it has a lasting reason not to be evicted, and so keeps its node in use.
 bool staysForGood(const PodBuilder& pod) { return scheduling::isPinned(*pod.build()); }
 
 TEST(VolumeWithData, SkipsAnEmptyDirInMemory) {

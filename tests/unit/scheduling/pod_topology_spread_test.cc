@@ -19,8 +19,8 @@ void addTwoZones(SchedulerHarness& h) {
   h.add(makeNode("nb").zone("b").label(kHost, "nb"));
 }
 
-// Node na in zone a accepts pods. Node nb is cordoned, but its zone b still counts as an empty
-// domain.
+// Adds node na in zone a, and the cordoned node nb in zone b. Zone b accepts no pods, but still
+// counts as an empty topology domain.
 void addOneOpenZone(SchedulerHarness& h) {
   h.add(makeNode("na").zone("a"));
   h.add(makeNode("nb").zone("b").unschedulable());

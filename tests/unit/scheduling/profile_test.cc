@@ -23,7 +23,7 @@ HarnessOptions withScores(std::vector<config::PluginUse> scores) {
   return options;
 }
 
-TEST(Profiles, WithoutScoresTakeTheFirstNode) {
+TEST(Profiles, SelectTheFirstNodeIfNoScorePluginIsEnabled) {
   SchedulerHarness h(withScores({}));
   h.add(roomy("b"));
   h.add(roomy("a"));
@@ -80,7 +80,7 @@ TEST(Profiles, RetryPodsWhenANodeStartsToMatchTheAddedAffinity) {
   EXPECT_EQ(h.boundTo("p"), "n") << "its own affinity matched before, the profile's did not";
 }
 
-TEST(Profiles, AddPreferencesToThoseOfTheirPods) {
+TEST(Profiles, CombineTheirAddedPreferredAffinityWithThePodsOwn) {
   HarnessOptions options = withScores({{"NodeAffinity", 1}});
   kubeapi::PreferredNodeTerm preferred;
   preferred.weight = 15;

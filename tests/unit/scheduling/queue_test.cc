@@ -159,7 +159,7 @@ TEST_F(QueueTest, PuttingAPodBackKeepsItsPositionAndAttemptCount) {
   EXPECT_EQ(popName(), "a");
 }
 
-TEST_F(QueueTest, FlushComesEveryThirtySecondsForPodsOlderThanFiveMinutes) {
+TEST_F(QueueTest, APeriodicFlushRequeuesPodsUnschedulableForOverFiveMinutes) {
   QueuedPod& entry = add(makePod("a"));
   queue.pop();
   queue.addUnschedulable(entry, 1);

@@ -81,7 +81,8 @@ TEST(Random, CountsPodsPerCapacity) {
   EXPECT_EQ(podsOnLargeNodes({.best = "FewestPods"}, 1, 1, 68), 34);
 }
 
-// With two uniform draws per pod, only 95 of these pods would see a large node.
+// The plugin draws nodes in proportion to their capacity. If it drew two nodes uniformly for each
+// pod, only about 95 of the 500 pods would draw a large node.
 TEST(Random, FindsAFewLargeNodesAmongManySmallOnes) {
   EXPECT_NEAR(podsOnLargeNodes({}, 90, 10, 500), 320, 50);
 }
@@ -113,7 +114,7 @@ TEST(Random, DrawsAmongTheNodesThatThePodPrefers) {
   for (const auto& [node, count] : pods) EXPECT_EQ(std::stoi(node.substr(1)) % 2, 1) << node;
 }
 
-TEST(Random, KeepsSoftSpreading) {
+TEST(Random, HonoursScheduleAnywaySpreadConstraints) {
   SchedulerHarness h(withRandom());
   addNodes(h, 20);
   for (int i = 0; i < 40; ++i) {

@@ -62,9 +62,10 @@ TEST(Reconfigure, PendingPodsAreRetriedWithTheNewRulesAndKeepTheirAttempts) {
   EXPECT_EQ(h.metrics.value("scheduler_pod_scheduling_sli_duration_seconds", "attempts=2"), 1);
 }
 
-// The two containers of r are resized in opposite directions. Kubernetes 1.36 sums the larger
-// amount of each container (4 cores), while 1.37 takes the larger of the two sums (3 cores).
-TEST(Reconfigure, ANewVersionRecountsPlacedPodsAndRetriesPendingOnes) {
+// The two containers of pod "r" are being resized in opposite directions. Kubernetes 1.36 takes the
+// larger of each container's old and new request, and sums them (4 cores). Kubernetes 1.37 sums the
+// old and the new requests separately, and takes the larger sum (3 cores).
+TEST(Reconfigure, AKubernetesUpgradeRecountsPlacedPodsAndRetriesPendingOnes) {
   SchedulerHarness h;  // emulates 1.36
   h.add(makeNode("n").cpu("4").memory("8Gi"));
   PodBuilder resized = makePod("r").cpu("2").container("b").cpu("1").node("n");
@@ -329,6 +330,8 @@ PodBuilder routedPod(const std::string& name, const std::string& scheduler,
   return makePod(name).cpu("1").scheduler(scheduler).annotation("stowage.dev/routed-to", mark);
 }
 
+// The annotation stowage.dev/routed-to records which release routed a pod, and to which scheduler
+// name.
 TEST(Reconfigure, AnUnknownSchedulerNameIsServedOnlyIfThisReleaseRoutedThePod) {
   SchedulerHarness h;
   h.scheduler->reconfigure(releaseWithProfile("former"));

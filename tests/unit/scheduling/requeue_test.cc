@@ -1,4 +1,4 @@
-// Unschedulable pods are requeued by events that may help them, and by no others.
+// Tests that an event requeues an unschedulable pod only if the event may make the pod fit.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -238,7 +238,7 @@ TEST(RequeueTimers, AnEventWhileTheBindIsUnderWayIsNotLost) {
   h.add(roomy("n").cpu("1"));
   h.add(makePod("p").cpu("1"));
   h.settle();
-  // The bind fails after the node has gone and another has come: the retry finds the new one.
+  // The bind fails after node n has been replaced by node m. The retry must find node m.
   h.scheduler->handle(scheduling::NodeChange{roomy("n"), nullptr});
   h.add(roomy("m"));
   h.answerBind(0, scheduling::BindOutcome::kRejected, "no such node");

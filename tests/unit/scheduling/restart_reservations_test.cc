@@ -33,8 +33,8 @@ PodPtr member(const std::string& name, const std::string& uid, const char* node 
   return std::make_shared<const kubeapi::Pod>(std::move(pod));
 }
 
-// Returns a member that is annotated by the operator's own code. The scheduler defines the
-// annotation's names separately, so this checks that the two agree.
+// Returns a member that is annotated by the operator's own code. The scheduler has its own copy of
+// the annotation names, and this pod lets a test check that the two copies agree.
 PodPtr markedByTheOperator(OperationKind kind, bool replaced = false) {
   using namespace statefulgroup;
   Operation operation = newOperation("u", kind, "r2", base::WallTime(1h));
@@ -50,7 +50,7 @@ PodPtr markedByTheOperator(OperationKind kind, bool replaced = false) {
 class KeptRoomTest : public ::testing::Test {
  protected:
   KeptRoomTest() { h.add(makeNode("n").cpu("4").memory("8Gi")); }
-  // Deletes a running member while another pod is pending for its capacity.
+  // Deletes a running member while another pod is waiting for the member's capacity.
   void restart(const PodPtr& pod) {
     h.add(pod);
     h.add(makePod("rival").cpu("2"));
@@ -64,7 +64,7 @@ class KeptRoomTest : public ::testing::Test {
   SchedulerHarness h;
 };
 
-// See strimzi/proposals#236 and kubernetes#49906 for this problem.
+// Without a reservation, a pending pod could take the capacity before the replacement is created.
 TEST_F(KeptRoomTest, NoOtherPodTakesTheCapacityBeforeTheReplacement) {
   restart(member("db-0-1", "u1", "n"));
   EXPECT_EQ(h.boundTo("rival"), "");
@@ -147,7 +147,7 @@ TEST_F(KeptRoomTest, RecognisesTheAnnotationsThatTheOperatorWrites) {
     EXPECT_FALSE(isBeingRecreated(*markedByTheOperator(kind))) << text(kind);
 }
 
-// The limit bounds the capacity that a tenant can reserve by forging such pods.
+// A tenant could forge such pods to reserve capacity, so each namespace has a limit.
 TEST_F(KeptRoomTest, ReservationsAreLimitedPerNamespace) {
   RestartReservations kept;
   const base::SteadyTime now = h.clock.now();

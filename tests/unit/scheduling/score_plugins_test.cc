@@ -24,7 +24,8 @@ using scheduling::NodeResourcesFitArgs;
 using scheduling::ResolvedRequests;
 using scheduling::Shape;
 
-// Builds the pod's shape as a profile without ignored resources would.
+// Builds the pod's Shape (the fields that plugins read), as a profile that ignores no resources
+// would.
 std::unique_ptr<Shape> shapeOf(ClusterCache& cache, const kubeapi::Pod& pod) {
   auto shape = std::make_unique<Shape>(scheduling::shapeSpecOf(pod));
   const auto& spec = shape->spec;
@@ -46,8 +47,8 @@ struct PodLevelCase {
   std::int64_t balanced;
 };
 
-// Pod-level requests always count for a placed pod. For the incoming pod, BalancedAllocation uses
-// them and the scores of NodeResourcesFit do not.
+// The pod-level requests of a placed pod count in every score. Those of the incoming pod count in
+// BalancedAllocation, but not in NodeResourcesFit.
 TEST(ScorePlugins, CountPodLevelRequestsWhereUpstreamDoes) {
   const std::vector<PodLevelCase> cases = {
       {"2", "2Gi", 54, 44, 69}, {"2", "", 66, 33, 62}, {"", "2Gi", 73, 26, 72}};

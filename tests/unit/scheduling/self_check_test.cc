@@ -12,11 +12,13 @@ namespace {
 
 using namespace scheduling;
 
-// Simulates a bug by adding requests to a node that belong to no pod.
+// Simulates a bug by adding a CPU request to a node's sum without adding a pod.
 void spoil(ClusterCache& cache, placement::NodeIndex node) {
   cache.stateForScores().place(node, {{{placement::kCpu, 100}}, 100, 0});
 }
 
+// SelfCheck compares each node's cached sums with its pods, and reports a mismatch as a drift. A
+// step checks some of the nodes, and a pass checks all of them.
 class SelfCheckTest : public ::testing::Test {
  protected:
   [[nodiscard]] double checked() const { return sink_.value("stowage_cache_checks_total"); }

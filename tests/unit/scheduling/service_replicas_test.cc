@@ -45,15 +45,15 @@ class ServiceReplicas : public PackingCluster {
   }
 };
 
-TEST_F(ServiceReplicas, ThePodsOfAnOperatorGetThreeNodes) {
+TEST_F(ServiceReplicas, ThreePodsOfAnOperatorAreSpreadOverThreeNodes) {
   EXPECT_EQ(nodesOfThree([](PodBuilder& pod, auto) { pod.owner("PodSet", "db"); }), 3U);
 }
 
-TEST_F(ServiceReplicas, PodsWithAStatefulSetEachGetThreeNodes) {
+TEST_F(ServiceReplicas, PodsOfSeparateStatefulSetsAreSpreadOverThreeNodes) {
   EXPECT_EQ(nodesOfThree([](PodBuilder& pod, auto name) { pod.owner("StatefulSet", name); }), 3U);
 }
 
-TEST_F(ServiceReplicas, AServiceForEachPodDoesNotHideTheSharedOne) {
+TEST_F(ServiceReplicas, PodsAreSpreadEvenIfEachAlsoHasItsOwnService) {
   EXPECT_EQ(nodesOfThree([&](PodBuilder& pod, auto name) {
               addService("id", name);
               pod.label("id", name);

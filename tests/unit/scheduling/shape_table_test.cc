@@ -11,6 +11,8 @@ using scheduling::ShapeId;
 using scheduling::shapeSpecOf;
 using scheduling::ShapeTable;
 
+// A shape consists of the pod fields that node-local filters read. ShapeTable stores each distinct
+// shape once, so that pods with the same shape can share filter results.
 class ShapeTableTest : public ::testing::Test {
  protected:
   ShapeId acquire(const kubeapi::PodPtr& pod) { return table.acquire(shapeSpecOf(*pod)); }

@@ -32,7 +32,7 @@ using scheduling::BindOutcome;
 // score is compared with a freshly computed one.
 HarnessOptions optionsOf(std::uint64_t seed) {
   HarnessOptions options;
-  // The naive evaluator learns of a decision from its bind, so binds must not wait.
+  // The naive evaluator sees a decision only when its bind is sent, so disable bind delays.
   options.profile.args.edit<scheduling::DynamicResourcesArgs>().yield_period = {};
   if (seed % 2 == 0) return options;
   options.profile.at(scheduling::ExtensionPoint::kScore) = {{"NodeResourcesFit", 2},
@@ -97,7 +97,7 @@ class Soak {
 
   // Runs until the cluster is idle, and then checks the invariants of an idle cluster.
   void rest(int rounds = 12) {
-    // A pod whose backoff ends in the last round still needs the answer to its bind.
+    // A pod whose backoff ends in the last round still needs a response to its bind request.
     for (int round = 0; round < rounds || !unanswered_.empty(); ++round) {
       while (!unanswered_.empty()) answerBind(BindOutcome::kBound);
       while (!asked().empty()) answerRead();
@@ -147,8 +147,8 @@ class Soak {
     h_.add(pod);
   }
 
-  // Returns a pod with required affinity to the pods that share its label. If their node is full,
-  // it waits until no pod has that label any more.
+  // Returns a pod with required affinity to the pods that share its label. If the node of those
+  // pods is full, the new pod stays pending until no placed pod has that label.
   PodBuilder companion(const std::string& name) {
     const std::string kind = make_.pick({"u", "v", "w"});
     return makePod(name)
@@ -186,7 +186,7 @@ class Soak {
     }
   }
 
-  // A pod on a node is relabelled, resized, or begins to terminate.
+  // Relabels, resizes or starts to terminate a random placed pod.
   void changePlaced() {
     if (placed_.empty()) return;
     auto it = placed_.begin();

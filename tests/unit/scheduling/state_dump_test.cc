@@ -114,7 +114,7 @@ TEST(StateDump, AMissingNodeIsNotShownEvenIfAPodRefersToIt) {
   EXPECT_THAT(h.scheduler->dump(nodes("gone")).shown_nodes, IsEmpty());
 }
 
-TEST(StateDump, VerifiesSumsWhenAsked) {
+TEST(StateDump, ChecksTheCacheForConsistencyOnRequest) {
   SchedulerHarness h;
   h.add(makeNode("a").cpu("4").memory("8Gi"));
   DumpRequest request = nodes();

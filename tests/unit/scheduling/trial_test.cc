@@ -1,4 +1,5 @@
-// Tests that a Trial rolls back its tentative placements and the steps that plugins registered.
+// A Trial changes the cache temporarily. These tests check that its destructor removes the pods
+// that it placed, and runs the rollback functions that plugins registered.
 #include "scheduling/cache/trial.h"
 
 #include <gtest/gtest.h>

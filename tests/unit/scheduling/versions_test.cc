@@ -69,7 +69,7 @@ TEST(Versions, Since137TheMessageReportsASuccessfulPreemption) {
   }
 }
 
-TEST(Versions, In135MissingFeaturesAreNamed) {
+TEST(Versions, In135TheMessageNamesTheMissingNodeFeatures) {
   for (const int minor : {35, 36}) {
     HarnessOptions made = optionsOf(minor);
     made.features.node_declared_features = true;  // the feature gate is off by default in 1.35
@@ -382,8 +382,8 @@ TEST(Versions, QueueMetricsHaveDifferentEventLabelsSince137) {
   }
 }
 
-// All filters accept the node, but an extender rejects it. That extender may know which pods to
-// evict.
+// All filters accept the node, but an extender rejects it. Only that extender can know which pods
+// to evict.
 TEST(Versions, Since138ExtendersCanPreemptOnNodesThatOnlyTheyReject) {
   for (const int minor : {37, 38}) {
     HarnessOptions made = optionsOf(minor);

@@ -11,7 +11,8 @@
 namespace stowage::testing {
 namespace {
 
-// Each pod counts as 100m, so a node with 4 cores takes at most 40 while another node has fewer.
+// Packing counts a pod without requests as 100m of CPU. A node with 4 cores therefore gets at most
+// 40 such pods, as long as another node has fewer.
 TEST(PodsWithoutRequests, DoNotAllLandOnOneNode) {
   for (const auto mode : {placement::PackingMode::kConsolidate, placement::PackingMode::kPack}) {
     HarnessOptions options;

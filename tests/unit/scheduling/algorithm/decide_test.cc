@@ -94,7 +94,7 @@ TEST_F(DecideTest, PreemptionNamesVictimsWithoutRemovingThemFromTheCache) {
   EXPECT_EQ(cache_.podCount(), 1U);
 }
 
-TEST_F(DecideTest, ExtendersAreAskedOnceAndTheirAnswerDecides) {
+TEST_F(DecideTest, RequestsAnExtenderCallAndThenSelectsTheNodeThatItAllows) {
   addNode("a");
   addNode("b");
   scheduling::ExtenderSpec extender;

@@ -1,5 +1,5 @@
-// Tests when a bind is delayed for the pods of another scheduler or of a DaemonSet, and how the
-// delay ends.
+// The scheduler delays a bind if a pod of another scheduler or of a DaemonSet may need the same
+// capacity. These tests check when that delay (the yield period) applies, and how it ends.
 #include "scheduling/plugins/dynamic_resources/dynamic_resources_args.h"
 #include "unit/scheduling/gangs/gang_fixture.h"
 
@@ -69,7 +69,9 @@ TEST_F(BindDelays, TheDelayBlocksNoOtherPodAndEndsAfterTwoSeconds) {
   EXPECT_EQ(sent(), "plain ours");
 }
 
-TEST_F(BindDelays, APodThatLeftFreeCapacityUnusedCompetesOnlyForNewCapacity) {
+// The other scheduler's pod stays pending although it fits, so the first bind is not delayed.
+// Capacity that is freed later could make that scheduler retry, so the second bind is delayed.
+TEST_F(BindDelays, ALongPendingCompetitorDelaysOnlyBindsToNewlyFreedCapacity) {
   h.add(theirs("theirs", "3"));
   pass(2s);
   submit(wanting("first", "3", 0));
@@ -141,6 +143,8 @@ TEST_F(BindDelays, WaitsForTheReplacementOfAnotherSchedulersDeletedPod) {
   EXPECT_EQ(sent(), "ours");
 }
 
+// If both waited equally long, they would bind at the same moment. The installation whose scheduler
+// name sorts first therefore has the shorter delay.
 TEST_F(BindDelays, OneOfTwoStowageInstallationsWaitsLessSoThatItBindsFirst) {
   h.add(node("n").label("ready", "true"));
   h.add(theirs("theirs", "3").scheduler("stowage-second"));
@@ -179,7 +183,7 @@ TEST_F(BindDelays, AYieldPeriodOfZeroDisablesTheDelay) {
   EXPECT_EQ(sent(), "ours");
 }
 
-TEST_F(BindDelays, ADaemonSetPodOfOursGoesFirstOnANodeThatBecomesReady) {
+TEST_F(BindDelays, OurDaemonSetPodIsBoundFirstOnANodeThatBecomesReady) {
   h.add(node("n").taint("node.kubernetes.io/not-ready", "", kubeapi::TaintEffect::kNoSchedule));
   for (const char* name : {"a", "b"}) submit(wanting(name, "2", 0));
   h.add(node("n"));
@@ -205,7 +209,7 @@ TEST_F(BindDelays, ReplicasThatWaitForANewNodeAreSeparatedWhenTheNextOneIsReady)
   }
 }
 
-TEST_F(BindDelays, TheWaitForADaemonSetEndsWithItsNewPod) {
+TEST_F(BindDelays, ABindIsDelayedUntilADeletedDaemonSetPodIsReplaced) {
   h.add(daemon("old").node("n"));
   end("old");
   submit(wanting("ours", "3", 0));

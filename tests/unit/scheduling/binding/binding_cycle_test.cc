@@ -50,8 +50,8 @@ TEST_F(BindingTest, TheWatchEventMayArriveBeforeTheBindResponse) {
   EXPECT_EQ(h.settle(), 0);
 }
 
-// The read already shows the pod as bound, so the later watch event changes nothing. Pods with
-// affinity to that pod must still be retried.
+// After the bind times out, the scheduler reads the pod and finds it bound, so the later watch
+// event changes nothing. Pods with affinity to that pod must still be retried.
 TEST_F(BindingTest, ABindConfirmedByAReadRequeuesPodsWithAffinityToIt) {
   const char* host = "kubernetes.io/hostname";
   h.add(makeNode("n1").cpu("4").memory("8Gi").label(host, "n1"));
@@ -124,8 +124,8 @@ TEST_F(BindingTest, AConflictIsRetriedIfThePodIsStillUnbound) {
   EXPECT_THAT(h.binder.requests, SizeIs(2));
 }
 
-// This happens while an admission webhook for bindings is down, for example. The user has no other
-// way to see the cause.
+// Such errors occur, for example, while an admission webhook for bindings is down. The event and
+// the pod's condition are the only places where the user can see the cause.
 TEST_F(BindingTest, AnErrorIsReportedOnceTheReadShowsThePodUnbound) {
   begin();
   std::size_t bind = 0;
@@ -154,7 +154,8 @@ TEST_F(BindingTest, AConflictWithATerminatingPodIsNotReported) {
   EXPECT_EQ(h.scheduler->assumedPods(), 0U);
 }
 
-// The watch later delivers the same version as the read, so that event does not count as a change.
+// The watch later delivers the same version of the pod that the scheduler has already read, so the
+// scheduler does not treat that event as a change.
 TEST_F(BindingTest, ARetryUsesTheVersionOfThePodThatWasRead) {
   begin();
   PodBuilder grown = makePod("a").cpu("2");

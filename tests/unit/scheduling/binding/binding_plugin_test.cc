@@ -24,7 +24,7 @@ using ::testing::IsEmpty;
 using ::testing::SizeIs;
 using namespace std::chrono_literals;
 
-// The plugin's state, which the test inspects and controls.
+// The test inspects and controls the plugin through this state.
 struct Devices {
   int free = 1;
   bool unreserve_throws = false;

@@ -1,4 +1,4 @@
-// The order in which the binding cycle calls two plugins. These calls are the contract of
+// Tests the order in which the binding cycle calls two plugins. These calls are the contract of
 // BindingPlugin, so the plugins are strict mocks: any other call fails the test.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,5 @@
-// Tests the claim writes between selecting a node and binding the pod, and their rollback.
+// Tests how the scheduler updates ResourceClaims between selecting a node and binding the pod, and
+// how it rolls those updates back.
 #include "unit/scheduling/devices/device_fixture.h"
 
 namespace stowage::testing::devices {
@@ -30,7 +31,7 @@ class ClaimBinding : public Claims {
   static PodBuilder member(const char* name) { return inGang(makePod(name), "g", 2); }
 };
 
-TEST_F(ClaimBinding, APodNeedsThreeWritesAndNoNomination) {
+TEST_F(ClaimBinding, WritesTheFinalizerAllocationAndBindButNoNomination) {
   claims.put(newClaim("c", gpus()));
   add(withClaim(withClaim(makePod("p"), "c"), "c"));
   EXPECT_EQ(devicesOf("c"), "a/gpu-0");
@@ -93,7 +94,7 @@ TEST_F(ClaimBinding, AClaimThatAnotherSchedulerAllocatedFirstIsUsedAsItIs) {
   EXPECT_EQ(devicesOf("p"), "a/gpu-1");
 }
 
-TEST_F(ClaimBinding, TheConflictCheckWaitsForTheWatchAndYieldsATakenDevice) {
+TEST_F(ClaimBinding, WaitsForTheClaimWatchAndSwitchesDeviceAfterAConflict) {
   add(makePod("p"), gpus());
   serveWrites(1);
   think(h());
@@ -305,7 +306,7 @@ TEST_F(ClaimBinding, AGangStartsWhenItsLastClaimIsCreated) {
   EXPECT_EQ(nodeOf("g-0") + nodeOf("g-1"), "aa");
 }
 
-TEST_F(ClaimBinding, AGangYieldsAllItsDevicesOnAConflictBeforeItStarts) {
+TEST_F(ClaimBinding, AGangReleasesAllItsDevicesOnAConflictBeforeItStarts) {
   needAttachment();
   add(member("g-0"), gpus());
   add(member("g-1"), gpus());

@@ -1,5 +1,5 @@
-// Tests pods that compete for devices with pending pods of another scheduler. The test writes that
-// scheduler's allocations.
+// Tests pods that compete for devices with pending pods of another scheduler (competitors). That
+// scheduler does not run here, so each test writes its allocations directly.
 #include "unit/scheduling/devices/device_fixture.h"
 
 namespace stowage::testing::devices {
@@ -14,7 +14,7 @@ class Competition : public Claims {
   static PodBuilder theirs(const char* name = "theirs") {
     return makePod(name).scheduler("default-scheduler");
   }
-  // Creates a pod of ours, measures the time until it is bound, and deletes it again.
+  // Creates a pod for our scheduler, deletes it once it is bound, and returns how long it waited.
   base::Duration timeUntilBound() {
     const std::string name = fmt::format("ours-{}", pods.log.size());
     add(makePod(name), gpus());

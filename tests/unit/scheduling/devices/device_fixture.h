@@ -1,5 +1,5 @@
-// A fixture that runs one scheduler in a World, with helpers for tests of ResourceClaims. Not
-// thread safe.
+// A fixture that runs one scheduler against a simulated API server (World), with helpers for tests
+// of ResourceClaims. Not thread safe.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -80,6 +80,7 @@ class Claims : public ::testing::Test, public World {
     }
     return text;
   }
+  // Returns the last condition that the scheduler wrote for the pod, as "reason: message".
   std::string told(std::string_view pod) {
     settle();
     std::string text;

@@ -17,6 +17,7 @@ constexpr int kWholeGpu = 100;
 
 using StoryCounts = std::map<std::string, double>;
 
+// Describes the devices that one pod requests.
 struct Wish {
   Symbol claim;              // empty if the pod requests an extended resource
   int gpus = 1;              // the number of GPUs
@@ -38,8 +39,8 @@ class DeviceStory : public World {
     for (const char* name : {"one", "two"}) restart(name, 0);
   }
 
-  // Runs the story, and restarts the scheduler that makes write number `fatal_write`, counted from
-  // 1. Returns false if there were fewer writes.
+  // Runs the scenario. The scheduler that makes write number `fatal_write` (counted from 1) is
+  // restarted after that write. Returns false if the scenario had fewer writes.
   bool play(std::size_t fatal_write = 0) {
     for (int i = 0; i < 600; ++i) {
       const std::string name = oneIn(2) ? "one" : "two";
@@ -51,7 +52,7 @@ class DeviceStory : public World {
     }
     const bool reached = writes.size() >= fatal_write;
     for (const auto& [name, each] : instances) each->claims_stall = each->pods_stall = false;
-    // This is shorter than the periodic retry of all pending pods, which would hide a missed event.
+    // Stop before the periodic retry of all pending pods, which would hide a missed requeue.
     run(200s);
     checkRest();
     for (const auto& [name, each] : instances)
@@ -69,7 +70,8 @@ class DeviceStory : public World {
   void restart(const std::string& name, std::size_t claims_behind) {
     HarnessOptions options;
     options.profile.scheduler_name = name;
-    // Holds are short, because no controller replaces a deleted member in this test.
+    // A gang reserves capacity for the replacement of a deleted member. Keep that reservation
+    // short, because this test creates no replacements.
     options.gangs.hold_timeout = 3s;
     if (prints) fmt::print("{} starts\n", name);
     start(options, claims_behind, rng_.below(5)).pods_stall = oneIn(2);

@@ -1,6 +1,6 @@
-// Tests that expensive claims and gangs are eventually scheduled without delaying other pods. The
-// work of an attempt is read from the metric for the namespace's throttled time, which grows by 50
-// ns per step.
+// Tests that pods and gangs with expensive claims are eventually scheduled without delaying other
+// pods. The scheduler counts its work in steps, and throttles the pod's namespace for 50 ns per
+// step. The tests measure the work through the metric for that throttled time.
 #include "unit/scheduling/devices/device_fixture.h"
 
 namespace stowage::testing::devices {
@@ -79,7 +79,8 @@ TEST_F(ThreadShare, AGangWithExpensiveClaimsThrottlesOnlyItsOwnNamespace) {
   EXPECT_NE(nodeOf("other"), "");
 }
 
-// The claim needs 13 GPUs. On nodes with 12, the allocator runs out of steps before it can tell.
+// The claim needs 13 GPUs. On a node with 12 GPUs, the allocator reaches its step limit before it
+// finds out that the claim does not fit.
 TEST_F(ThreadShare, ASuitableNodeIsFoundAfterManyNodesRunOutOfSteps) {
   for (int i = 0; i <= 24; ++i) {
     addNode(fmt::format("n{}", i), 0);

@@ -94,7 +94,7 @@ TEST_F(ExtendersTest, AreAskedAboutFeasibleNodesAndDecideAmongThem) {
   EXPECT_THAT(h().extenders.questions, SizeIs(1));
 }
 
-TEST_F(ExtendersTest, ScoresAreAddedToOurOwn) {
+TEST_F(ExtendersTest, ScoresAreAddedToThePluginScores) {
   start({extender(kPrioritize)});
   h().add(node("a"));
   h().add(node("b"));
@@ -169,7 +169,7 @@ TEST_F(ExtendersTest, ARejectedPodShowsTheReasonAndIsRetriedOnAnyEvent) {
   h().advance(2s);
   h().settle();
   EXPECT_THAT(h().extenders.questions, SizeIs(1)) << "nothing has happened";
-  // None of the built-in filters would retry the pod for this label change.
+  // No built-in filter depends on this label, so only the extender's rejection causes the retry.
   h().scheduler->handle(scheduling::NodeChange{nullptr, node("small").cpu("1").label("a", "b")});
   h().settle();
   EXPECT_THAT(h().extenders.questions, SizeIs(2));

@@ -1,5 +1,5 @@
-// Tests gangs between the scheduling decision and the binds: volumes, the barrier that holds binds
-// back, refused binds, and the PodGroup's status.
+// Tests what happens to a gang between the scheduling decision and its binds. This covers volume
+// provisioning, the wait until enough members are ready, refused binds, and the PodGroup's status.
 #include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
@@ -41,7 +41,7 @@ class GangBinding : public Gangs {
     EXPECT_EQ(sent(), "");
     EXPECT_EQ(h.scheduler->assumedPods(), 0U);
   }
-  // Delivers the nominations that were written since the last call as watch events.
+  // Sends the scheduler a watch event for each nomination that it wrote since the last call.
   void echoNominations() {
     for (const auto& patch : std::exchange(h.status.patches, {})) {
       if (!patch.nominated_node) continue;
@@ -78,7 +78,7 @@ TEST_F(GangBinding, TwoMembersNeverGetTheSameVolume) {
   EXPECT_NE(h.volumes.writes[0].name, h.volumes.writes[1].name);
 }
 
-TEST_F(GangBinding, MembersThatShareALocalVolumeGoToItsNode) {
+TEST_F(GangBinding, MembersThatShareALocalVolumeStayPendingIfTheyNeedTwoNodes) {
   h.see(makeVolume("one").cls("local").usableFrom("kubernetes.io/hostname", {"a0"}));
   h.see(makeVolume("two").cls("local").usableFrom("kubernetes.io/hostname", {"a1"}));
   h.see(makeClaim("data").cls("local"));
@@ -220,7 +220,7 @@ TEST_F(GangBinding, APartlyBoundGangGetsCapacityThatIsFreedDuringItsBackoff) {
   EXPECT_EQ(sent(), "g-1");
 }
 
-TEST_F(GangBinding, TheConditionIsTrueOnceTheMinimumIsBoundAndStaysTrue) {
+TEST_F(GangBinding, ThePodGroupConditionStaysTrueOnceTheMinimumIsBound) {
   auto group = object(3);
   show(group);
   addGang("g", 3, 3, inPodGroup);

@@ -57,7 +57,7 @@ TEST_F(Gangs, TheFirstPodWaitsUntilMinResourcesIsFree) {
   EXPECT_EQ(sent(), "g-0");
 }
 
-TEST_F(Gangs, MinResourcesHoldsBackAGangWithMorePodsThanItsMinimum) {
+TEST_F(Gangs, AGangWaitsForMinResourcesEvenIfItsMinimumOfPodsFits) {
   addRack("a", 2);
   addGang("g", 3, 1, ofVolcano);
   auto group = object<kubeapi::VolcanoPodGroup>(0);
@@ -166,8 +166,8 @@ TEST_F(Gangs, AGangWaitsForNodesWithItsTopologyKey) {
   EXPECT_EQ(sent(), "g-0");
 }
 
-// In a full rack, pod on-a0 fills node a0, and so on. One PodDisruptionBudget selects all these
-// pods.
+// addFullRack() fills each node with one pod: pod on-a0 runs on node a0, and so on. allow() sets
+// one PodDisruptionBudget, which by default selects all these pods.
 class GangPreemption : public Gangs {
  protected:
   void addFullRack(const std::string& rack, int nodes, int priority = 0) {

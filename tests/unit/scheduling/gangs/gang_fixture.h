@@ -97,7 +97,7 @@ class Gangs : public PreemptionTest {
     h.advance(10s);
     h.settle();
   }
-  // The names of the pods whose binds were sent, in order.
+  // Returns the names of the pods whose binds were sent, in order.
   [[nodiscard]] std::string sent() const {
     std::string names;
     for (const auto& request : h.binder.requests)

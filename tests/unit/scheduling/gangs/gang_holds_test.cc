@@ -1,5 +1,5 @@
-// Tests holds, which reserve capacity for a gang's minResources, for the replacement of a lost
-// member, or for the first gang in the queue.
+// Tests holds. A hold is capacity that the scheduler reserves for a gang, in one of three cases:
+// the gang has not reached its minResources, it has lost a member, or it is first in the queue.
 #include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
@@ -86,7 +86,7 @@ TEST_F(HeldForMinResources, NoCapacityIsHeldOnceTheGangHasReachedMinResources) {
   EXPECT_EQ(sent(), "a-1 a-driver plain");
 }
 
-TEST_F(HeldForMinResources, ANewLeaderHoldsOnlyForTheRestOfTheTimeout) {
+TEST_F(HeldForMinResources, ANewLeaderDoesNotRestartTheHoldTimeout) {
   addRack("n", 1);
   addApplication("a", "4");
   h.add(podOf("a", "driver").node("n0").started(h.clock.wallNow() - 8min));
@@ -284,7 +284,7 @@ TEST_F(Gangs, ANewLeaderHoldsCapacityForAMemberThatItHasNeverSeen) {
   EXPECT_EQ(sent(), "g-4");
 }
 
-TEST_F(Gangs, OnePodWithAHugeMinimumHoldsNothing) {
+TEST_F(Gangs, AGangWithOnlyOneOfFourRequiredPodsHoldsNoCapacity) {
   addRack("a", 4);
   addRunning("g", "a", 1, 4);
   for (const char* name : {"x", "y", "z"}) h.add(wanting(name, "4", 0));
@@ -317,6 +317,7 @@ class HeldForFirst : public Gangs {
   int small_ = 0;
 };
 
+// The gang stays pending, because a new small pod takes each GPU as soon as it is freed.
 TEST_F(HeldForFirst, ByDefaultSmallPodsKeepOvertakingTheGang) {
   addLarge("g", 2);
   pass(1min);
@@ -399,7 +400,7 @@ TEST_F(Gangs, TheFirstGangHoldsNodesThatRunBatchPodsButNotReplicaSets) {
   EXPECT_EQ(h.boundTo("r"), "a0");
 }
 
-TEST_F(Gangs, AGangBelowItsMinimumGoesBeforeTheFirstInTheQueue) {
+TEST_F(Gangs, AGangThatLostAMemberHasPrecedenceOverTheFirstQueuedGang) {
   configure({.hold_for_first_after = 30s});
   addRack("a", 2);
   addRunning("g", "a", 2, 2);

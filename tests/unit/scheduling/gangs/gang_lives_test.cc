@@ -1,5 +1,5 @@
-// Simulates gangs from creation to completion, beside a stream of small pods, in random scenarios
-// (stories). STOWAGE_STORIES sets the number of stories, and STOWAGE_FIRST_STORY the first seed. A
+// Simulates gangs from creation to completion in random scenarios (stories), while small pods keep
+// arriving. STOWAGE_STORIES sets the number of stories, and STOWAGE_FIRST_STORY the first seed. A
 // single story also prints its steps.
 #include <gtest/gtest.h>
 
@@ -56,7 +56,7 @@ class Life {
   }
 
   // Returns random GPU counts for a gang's pods, and whether the gang fits in the empty cluster.
-  // Each size divides the larger ones, so comparing the sum is enough.
+  // The counts are powers of two, so the gang fits whenever their sum does.
   std::pair<std::vector<int>, bool> sizes(bool one_rack) {
     std::vector<int> gpus(2 + rng_.below(4), 2 << below(3));
     if (below(4) == 0) gpus.back() /= 2;
@@ -120,7 +120,8 @@ TEST(GangLives, NoGangStartsPartlyAndAllFinishIfHoldsAndEvictionAreEnabled) {
   }
 }
 
-// Waiting times are in minutes. A Job that never starts waits until the end of the simulation.
+// Waiting times are in minutes. A Job that never starts counts as waiting until the simulation
+// ends.
 struct Waits {
   double largest_tenth = 0;  // the mean wait of Jobs with more than two pods
   double longest = 0;
@@ -129,7 +130,8 @@ struct Waits {
 };
 
 struct Stream {
-  // The sizes of 20 equally likely Jobs, in nodes. A size of 0 means one pod with 1, 2 or 4 GPUs.
+  // Each new Job gets one of these 20 sizes at random. A size is a number of whole nodes, and 0
+  // means one pod with 1, 2 or 4 GPUs.
   std::array<std::size_t, 20> nodes;
   // The share of all GPUs that the Jobs request.
   double load = 0;
@@ -180,7 +182,7 @@ TEST(GangStream, HoldForFirstAfterShortensTheLongestWait) {
   EXPECT_LT(waitsIn(stream, {1h, 10min}, 8h, 1).longest, waitsIn(stream, {}, 8h, 1).longest);
 }
 
-// Prints the table of "The hold for the first gang" in bench/README.md.
+// Prints the table for the section "The hold for the first gang" in bench/README.md.
 TEST(GangStream, DISABLED_Table) {
   constexpr int kSeeds = 4;
   for (const Stream& stream : {Stream{kMostlyGangs, 0.6},

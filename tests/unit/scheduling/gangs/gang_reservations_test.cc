@@ -7,7 +7,8 @@ namespace {
 
 class GangReservations : public Gangs {
  protected:
-  // The gang runs on a0, and its other node, a1, is deleted. Only b0 could take the replacement.
+  // Runs a gang on nodes a0 and a1, and then deletes a1. Only node b0 could run the replacement
+  // pod.
   void loseAMember() {
     addRack("a", 2);
     addRack("b", 1);
@@ -71,7 +72,7 @@ TEST_F(GangReservations, ReservedCapacityIsNotFreeForASurgePod) {
   EXPECT_EQ(sent(), "urgent");
 }
 
-TEST_F(GangReservations, AGangCancelsOnlyTheMovesToTheNodesThatItTakes) {
+TEST_F(GangReservations, AGangCancelsOnlyRebalancerMovesToTheNodesThatItUses) {
   for (const std::string rack : {"a", "b"}) {
     addRack(rack, 2);
     const PodPtr pod = running(rack, rack + "0", "4").owner("ReplicaSet", rack);
@@ -86,7 +87,7 @@ TEST_F(GangReservations, AGangCancelsOnlyTheMovesToTheNodesThatItTakes) {
   EXPECT_EQ(h.scheduler->moves().renew("b0"), "");
 }
 
-TEST_F(GangReservations, TheFirstPodsOfAJobTakeADomainThatFitsItsWholeParallelism) {
+TEST_F(GangReservations, AJobStartsInATopologyDomainThatFitsItsWholeParallelism) {
   addRack("a", 2);
   addRack("b", 8);
   addRack("c", 9);

@@ -1,5 +1,5 @@
-// Tests the all-or-nothing start of a gang: which pods count as members, which topology domain the
-// gang takes, and how members share a volume.
+// Tests the all-or-nothing start of a gang: which pods count as members, which topology domain is
+// selected, and how members share a volume.
 #include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
@@ -108,7 +108,7 @@ TEST_F(GangStart, MembersWithAffinityToEachOtherFindTheRackThatFitsThemAll) {
   for (const auto& request : h.binder.requests) EXPECT_TRUE(request.node.view().starts_with('b'));
 }
 
-TEST_F(GangStart, TheFirstPodTakesADomainThatFitsMinResources) {
+TEST_F(GangStart, TheFirstPodIsPlacedInATopologyDomainThatFitsMinResources) {
   addRack("a", 1);
   addRack("b", 2);
   auto group = object<kubeapi::VolcanoPodGroup>(1);

@@ -213,7 +213,8 @@ class Story : GangWorld {
     return WriteOutcome::kDone;
   }
 
-  // The victim terminates for a while, and then its controller recreates it.
+  // Marks a running victim as terminating. A later step removes and recreates it, as the kubelet
+  // and its controller would.
   WriteOutcome evict(const scheduling::Eviction& eviction) {
     Gang& gang = gangOf(eviction.victim);
     require(gang.priority < gangOf(eviction.preemptor).priority, gang,
@@ -345,9 +346,10 @@ class Story : GangWorld {
     collect();
   }
 
-  // Runs without faults until nothing has happened for longer than any backoff. That is too short
-  // for the periodic retry of all waiting pods, which would hide a missed event. The wait is
-  // extended only if a hold may be reserving capacity that another gang needs.
+  // Runs without faults until the scheduler has been idle for longer than any backoff. It stops
+  // before the periodic retry of all pending pods, which would hide a missed requeue. If capacity
+  // that a gang needs may be reserved for another gang, it also waits for that reservation to
+  // expire.
   void rest() {
     faults_ = false;
     scheduling::Scheduler& scheduler = *leader_->scheduler;
@@ -390,7 +392,7 @@ class Story : GangWorld {
   bool faults_ = false;
   std::unique_ptr<SchedulerHarness> leader_;
   std::unordered_map<base::Symbol, std::pair<Gang*, Member*>> by_uid_;
-  // All objects except pods, which are replayed to the next leader.
+  // Every published object other than a pod. startLeader() replays them to the new scheduler.
   std::vector<scheduling::ResourceChange> objects_;
   std::deque<scheduling::ResourceChange> watch_;
   Steps calls_, answers_, kubelets_;

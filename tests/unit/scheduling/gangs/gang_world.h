@@ -74,8 +74,8 @@ struct GangWorld {
     });
   }
 
-  // Returns how many waiting members fit. Each size divides the larger ones, so first fit is
-  // optimal.
+  // Returns how many pending members fit. The sizes are powers of two, so placing each member on
+  // the first node that fits is optimal.
   [[nodiscard]] int roomFor(const Gang& gang) const {
     int most = 0;
     for (int rack = 0; rack < (gang.one_rack ? kRacks : 1); ++rack) {
@@ -134,7 +134,8 @@ struct GangWorld {
     }
   }
 
-  // Call this after ending every gang that reached its minimum. Any remaining pod shows a deadlock.
+  // Call this after ending every gang that reached its minimum. A pod that still runs then belongs
+  // to a partly started gang, which indicates a deadlock.
   void checkAtEnd() const {
     for (const Gang& gang : gangs) require(gang.running() == 0, gang, "is in a deadlock");
   }

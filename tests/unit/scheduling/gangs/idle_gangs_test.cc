@@ -1,4 +1,5 @@
-// A gang below its minimum is reported, and evicted if the configuration says so.
+// A gang that runs fewer pods than its minimum is reported. It is also evicted if the option
+// evictBelowMinimumAfter is set.
 #include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {

@@ -118,8 +118,8 @@ TEST_F(AvoidanceTest, AnAvoidedNodeIsUsedIfNoOtherNodeFits) {
   EXPECT_EQ(place(pod("web-2", "web")), "b");
 }
 
-// After a deletion with --force --grace-period=0, the pod's last state has no deletionTimestamp,
-// just like that of a completed pod.
+// After a deletion with --force --grace-period=0, the pod's last state has no deletionTimestamp. A
+// completed pod has none either, so the scheduler could confuse the two.
 TEST_F(AvoidanceTest, AForceDeletedPodDoesNotCountAsCompleted) {
   nodes({"a"});
   place(pod("web-0", "web"));

@@ -1,6 +1,6 @@
-// Tests node avoidance with the pod statuses that a kubelet reports. It covers pods that never
-// start, owners with a single pod, and workloads that fail regardless of the node. Node a scores
-// best, because the other nodes have a PreferNoSchedule taint.
+// Tests how the pod statuses that a kubelet reports make the scheduler avoid a node. The tests
+// cover pods that never start, owners with a single pod, and workloads that fail on every node.
+// Node "a" has the best score, because the other nodes have a PreferNoSchedule taint.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -67,8 +67,8 @@ class KubeletReportsTest : public ::testing::Test {
       pod.status.conditions = {condition("Ready", unready, h.clock.wallNow())};
     });
   }
-  // The watch filters out the phase Succeeded, so a completion arrives as a deletion with the pod's
-  // previous state.
+  // The pod watch excludes the phase Succeeded. The scheduler therefore sees a completed pod as a
+  // deletion event that carries the pod's previous state.
   void complete(const Placed& pod) {
     report(pod.name, "Running");
     report(pod.name, "Running", "PodCompleted");
@@ -156,7 +156,7 @@ TEST_F(KubeletReportsTest, TheEvictionOfAPodThatHasStartedIsIgnored) {
   EXPECT_EQ(next("web"), "a");
 }
 
-TEST_F(KubeletReportsTest, APodWhoseInitContainerRunsHasStarted) {
+TEST_F(KubeletReportsTest, APodWithARunningInitContainerIsNotConsideredStuck) {
   change(place("web").name, [](kubeapi::Pod& pod) {
     pod.status.init_container_statuses.emplace_back().has_resources = true;
   });
@@ -164,7 +164,7 @@ TEST_F(KubeletReportsTest, APodWhoseInitContainerRunsHasStarted) {
   EXPECT_EQ(next("web"), "a");
 }
 
-TEST_F(KubeletReportsTest, AStuckPodCountsEvenIfEarlierReplicasStartedOnTheNode) {
+TEST_F(KubeletReportsTest, ANodeWithAStuckPodIsAvoidedEvenIfEarlierReplicasStartedThere) {
   report(place("web").name, "Running");
   complete(place("web"));
   h.clock.advance(2min);
@@ -290,7 +290,7 @@ TEST_F(KubeletReportsTest, ANodeWithCompletionsIsAvoidedOnlyAfterThreeFailuresIn
   EXPECT_NE(next("batch"), "a");
 }
 
-TEST_F(KubeletReportsTest, OneFailureBesideARunningSiblingChangesNothing) {
+TEST_F(KubeletReportsTest, ANodeIsNotAvoidedAfterOneFailureIfAnotherReplicaRunsThere) {
   report(place("batch").name, "Running");
   h.clock.advance(1min);
   fail(place("batch"));

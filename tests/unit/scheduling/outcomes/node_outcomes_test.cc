@@ -1,4 +1,5 @@
-// Tests which pods avoid a node after which failures. node_outcomes.h describes the rules.
+// Tests how pod failures on a node make a controller, a namespace or all pods avoid that node.
+// node_outcomes.h describes the rules.
 #include "scheduling/outcomes/node_outcomes.h"
 
 #include <gmock/gmock.h>
@@ -61,7 +62,7 @@ TEST_F(NodeOutcomesTest, AvoidedNodesAreOrderedFromLeastToMostBad) {
   fail(web, "b", Failure::kBinding);
   fail(web, "a", Failure::kUnready);
   EXPECT_THAT(outcomes_.avoidedBy(web, now_), ElementsAre(Symbol("b"), Symbol("a")));
-  // Node a failed many pods but has recovered, while node b has begun to fail.
+  // Many pods failed on node "a" a minute ago, but the latest failures are on node "b".
   for (int i = 0; i < 20; ++i) fail(web, "a");
   now_ += 1min;
   for (int i = 0; i < 3; ++i) fail(web, "b");
@@ -205,8 +206,8 @@ TEST_F(NodeOutcomesTest, ANamespaceThatFloodsTheTableEvictsOnlyItsOwnEntries) {
   EXPECT_THAT(avoidedBy(web), ElementsAre("bad"));
 }
 
-// No events in two namespaces may make a third namespace avoid a node. The table must stay within
-// its limits, and must be empty once all entries have expired.
+// Whatever happens in two namespaces, a third namespace must not start to avoid a node. The table
+// of failures must stay within its limits, and must be empty once all entries have expired.
 RC_GTEST_PROP(NodeOutcomesProperty, TwoNamespacesCannotMakeAThirdAvoidANode, (std::uint64_t seed)) {
   const OutcomeLimits limits{.max_workloads = 8, .max_nodes = 4};
   NodeOutcomes outcomes(limits);
@@ -229,7 +230,8 @@ RC_GTEST_PROP(NodeOutcomesProperty, TwoNamespacesCannotMakeAThirdAvoidANode, (st
     now += std::chrono::seconds(rng.below(60));
     RC_ASSERT(outcomes.workloads() <= limits.max_workloads);
     RC_ASSERT(outcomes.avoidedBy({Symbol("c"), Symbol("c")}, now).empty());
-    // A workload avoids up to four nodes of its own, plus those that its namespace avoids.
+    // A workload avoids at most four nodes because of its own failures, plus the nodes that its
+    // whole namespace avoids.
     RC_ASSERT(outcomes.avoidedBy(workload, now).size() <= 6);
   }
   now += limits.memory;

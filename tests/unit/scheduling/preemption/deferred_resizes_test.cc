@@ -93,7 +93,7 @@ TEST_F(DeferredResizeTest, IgnoresTerminatingPodsAndPodsOfOtherSchedulers) {
   expectVictims({});
 }
 
-TEST_F(DeferredResizeTest, StartsWhenTheClusterGainsTheFeature) {
+TEST_F(DeferredResizeTest, PreemptsOnlyOnceTheFeatureGateIsEnabled) {
   setGate(false);
   h.add(growingTo("3"));
   passBackoff();

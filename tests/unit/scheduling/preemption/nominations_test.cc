@@ -23,8 +23,8 @@ TEST_F(PreemptionTest, NominatedCapacityIsWithheldFromLowerAndEqualPriorities) {
   EXPECT_EQ(h.boundTo("fits-beside"), "n");
 }
 
-// kube-scheduler misses this case: it skips inter-pod rules if neither the incoming pod nor any
-// placed pod has one.
+// kube-scheduler misses this case, because it skips inter-pod affinity if neither the incoming pod
+// nor any placed pod has an affinity term.
 TEST_F(PreemptionTest, ANominatedPodsAntiAffinityKeepsOtherPodsAway) {
   h.add(node("n").label("kubernetes.io/hostname", "n"));
   h.add(makePod("theirs").scheduler("other").priority(10).nominated("n").antiAffinity(
@@ -182,8 +182,9 @@ TEST_F(PreemptionTest, ALoopWithASchedulerThatRefillsTheNodeIsBroken) {
   EXPECT_EQ(h.evictor.nominations.size(), 5U) << "once more after the pause";
 }
 
-// Detecting the loop forbids further evictions, but the last victim is already terminating. The
-// preemptor must wait for it instead of evicting a pod on another node.
+// Once the loop is detected, the preemptor may not evict more pods of that owner. But its last
+// victim is already terminating, so it must wait for that victim instead of evicting a pod on
+// another node.
 TEST_F(PreemptionTest, ThePreemptorWaitsForTheVictimThatRevealedALoop) {
   const auto theirs = [](int round) {
     auto pod = running("theirs" + std::to_string(round), "n", "3");

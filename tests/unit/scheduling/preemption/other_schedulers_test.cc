@@ -33,6 +33,7 @@ class PreemptionBesideOthers : public Gangs {
     h.add(theirs("d", "2"));
     wait();
   }
+  // Labels the namespace so that its new pods are routed to Stowage.
   void routeTheNamespace() {
     auto ns = std::make_shared<kubeapi::Namespace>();
     ns->meta.name = "default";
@@ -41,14 +42,14 @@ class PreemptionBesideOthers : public Gangs {
   }
 };
 
-TEST_F(PreemptionBesideOthers, PrefersOwnVictimsOnANode) {
+TEST_F(PreemptionBesideOthers, PrefersEvictingOurPodToAnotherSchedulersPodOnTheSameNode) {
   h.add(theirs("theirs", "2"));
   h.add(running("ours", "n", "2"));
   preemptFor(wanting("urgent", "2", 10));
   expectVictims({"ours"});
 }
 
-TEST_F(PreemptionBesideOthers, PrefersANodeWithOwnVictims) {
+TEST_F(PreemptionBesideOthers, PrefersANodeWhereTheVictimsAreOurPods) {
   h.add(node("m"));
   h.add(theirs("theirs", "4"));
   h.add(running("ours", "m", "4"));

@@ -26,7 +26,7 @@ inline HarnessOptions options() {
 
 inline NodeBuilder node(std::string_view name) { return makeNode(name).cpu("4").memory("8Gi"); }
 
-// A pod that runs on a node.
+// Returns a pod that is running on the node `on`.
 inline PodBuilder running(std::string_view name, std::string_view on, std::string_view cpu,
                           int priority = 0) {
   auto pod = makePod(name);

@@ -18,8 +18,8 @@ kubeapi::PodPtr ownedBy(const char* owner, const std::string& name) {
 
 class PreemptionLoopsTest : public ::testing::Test {
  protected:
-  // Lets the pod `name` of the owner `ours` preempt a new pod of the owner `theirs`. Returns the
-  // number of loops detected.
+  // Records that the pod `name`, owned by `ours`, preempts a new pod that is owned by `theirs`.
+  // Returns the number of preemption loops that this reveals.
   std::size_t preempt(const char* name, const char* ours = "ours", const char* theirs = "theirs") {
     const kubeapi::PodPtr preemptor = ownedBy(ours, name);
     const std::vector<kubeapi::PodPtr> victims = {ownedBy(theirs, "v" + std::to_string(++made_))};

@@ -51,8 +51,9 @@ TEST_F(PreemptionTest, ThePodThatExceedsTheSkewIsEvictedAndNoOther) {
   expectVictims({"mate"});
 }
 
-// A terminating pod does not count for spreading, although kube-scheduler waits until it is gone.
-// No further event follows here, so the eviction's response must requeue the preemptor.
+// Spread constraints ignore a terminating pod, so the preemptor fits as soon as the victim starts
+// to terminate. kube-scheduler would wait until the victim is gone. No watch event follows in this
+// test, so the response to the eviction must requeue the preemptor.
 TEST_F(PreemptionTest, ASpreadConstraintIsSatisfiedOnceTheVictimIsTerminating) {
   h.add(host("a"));
   h.add(host("b").unschedulable());
@@ -67,8 +68,8 @@ TEST_F(PreemptionTest, ASpreadConstraintIsSatisfiedOnceTheVictimIsTerminating) {
   EXPECT_EQ(h.boundTo("high"), "a");
 }
 
-// kube-scheduler considers the port free once one of its users is removed, and would evict that pod
-// although the other user still blocks the port.
+// kube-scheduler considers a host port free once one of the pods that use it is removed. It would
+// evict that pod, although the second pod still blocks the port.
 TEST_F(PreemptionTest, AHostPortThatTwoPodsUseIsFreedOnlyByEvictingBoth) {
   h.add(node("n"));
   h.add(running("low", "n", "1").hostPort(80));

@@ -257,6 +257,7 @@ TEST_F(PreemptionTest, ABudgetIsViolatedOnlyIfThereIsNoOtherVictim) {
   expectVictims({"plain", "guarded"});
 }
 
+// This scheduler has never received a list of PodDisruptionBudgets.
 TEST(PreemptionWithoutBudgets, EvictsNoPod) {
   HarnessOptions given = options();
   SchedulerHarness h(given);

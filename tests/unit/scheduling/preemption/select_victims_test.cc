@@ -1,6 +1,6 @@
-// Tests the selection of victims on one node, with properties over random nodes and with cases
-// adapted from TestDryRunPreemption in plugins/defaultpreemption/default_preemption_test.go of
-// kube-scheduler v1.36.3.
+// Tests the selection of victims on one node. The table cases are adapted from TestDryRunPreemption
+// in plugins/defaultpreemption/default_preemption_test.go of kube-scheduler v1.36.3. A property
+// test covers random nodes.
 #include "scheduling/algorithm/preemption/select_victims.h"
 
 #include <gmock/gmock.h>
@@ -26,7 +26,7 @@ using ::testing::IsEmpty;
 
 base::WallTime at(int second) { return base::WallTime(std::chrono::seconds(second)); }
 
-// A node with a single resource. A test pod's image name is the amount that it uses.
+// Models a node with a single resource. Each test pod stores its request as its image name.
 class OneResource final : public scheduling::WhatIf {
  public:
   OneResource(int size, int wanted, const std::vector<PodPtr>& pods)
@@ -226,8 +226,8 @@ TEST_P(SelectVictims, MatchesKubeScheduler) {
 INSTANTIATE_TEST_SUITE_P(Resources, SelectVictims, ::testing::ValuesIn(resourceCases()));
 INSTANTIATE_TEST_SUITE_P(Budgets, SelectVictims, ::testing::ValuesIn(budgetCases()));
 
-// On random nodes, the pod must fit once the victims are gone, and must not fit if any victim
-// stays.
+// On random nodes, the pod must fit once all victims are removed, and must not fit if any one of
+// them is put back.
 TEST(SelectVictimsProperty, EveryVictimIsNecessary) {
   base::Rng rng(7);
   int found = 0;
@@ -298,8 +298,8 @@ TEST(DisruptionBudgetsTest, OtherNamespacesDoNotCount) {
   EXPECT_THAT(protecting(budgets, *makePod("p").ns("far").label("app", "foo").build()), IsEmpty());
 }
 
-// Both budgets select the first pod. Its eviction violates "a", so since 1.37 it is not charged to
-// "b".
+// Both budgets select the first pod, and its eviction violates budget "a". Since Kubernetes 1.37,
+// that eviction is then not counted against budget "b".
 TEST(DisruptionBudgetsTest, Since137AViolatedBudgetStopsTheChargingOfLaterBudgets) {
   DisruptionBudgets budgets;
   budgets.set(budget("b", "app=foo", 1));

@@ -211,8 +211,8 @@ void addRandomNode(Bench& bench, base::Rng& rng, const std::string& name) {
         randomPodWithRareFields(rng, fmt::format("{}-nominee-{}", name, i)).nominated(name));
 }
 
-// A host port that no other pod uses changes no result. But it forces the search to remove pods
-// from the cache tentatively (trials), instead of only subtracting their requests.
+// A host port that no other pod uses does not change the result. But it forces the search to remove
+// pods from the cache temporarily (a trial), instead of only subtracting their requests.
 TEST(VictimSearchProperty, SubtractingRequestsFindsTheSameVictimsAsTrials) {
   base::Rng rng(13);
   int found_by_arithmetic = 0;

@@ -1,5 +1,5 @@
-// Tests preemption for volumes. A pod can be evicted for its ReadWriteOncePod claim or its volume
-// attachment. A victim whose volumes are still being bound is requeued instead of deleted.
+// Tests preemption for volumes. A pod can be evicted to free its ReadWriteOncePod claim or its
+// volume attachment. A victim whose volumes are still being bound is requeued instead of deleted.
 #include "testing/builders/storage_builder.h"
 #include "unit/scheduling/preemption/preemption_fixture.h"
 
@@ -24,7 +24,7 @@ TEST_F(PreemptionTest, TheUserOfAReadWriteOncePodClaimIsEvictedOnAnyNode) {
   EXPECT_EQ(h.boundTo("high"), "b");
 }
 
-// kube-scheduler considers the claim free once one of its users is removed.
+// Unlike Stowage, kube-scheduler considers the claim free once one of its two pods is removed.
 TEST_F(PreemptionTest, AReadWriteOncePodClaimWithTwoUsersIsNotFreedByEvictingOne) {
   h.add(node("a"));
   h.add(node("b"));
@@ -37,7 +37,7 @@ TEST_F(PreemptionTest, AReadWriteOncePodClaimWithTwoUsersIsNotFreedByEvictingOne
   EXPECT_THAT(h.evictor.nominations, IsEmpty());
 }
 
-// kube-scheduler compares claim names without their namespaces here.
+// Unlike Stowage, kube-scheduler ignores the namespace when it compares these claim names.
 TEST_F(PreemptionTest, AUserOfASameNamedClaimInAnotherNamespaceIsNotEvicted) {
   h.add(node("a").label("disk", "ssd"));
   h.add(node("b"));

@@ -49,7 +49,7 @@ TEST_F(PreemptionTest, APodIsRetriedWhenADeletionMakesPreemptionPossible) {
   EXPECT_EQ(h.evictor.nominations.size(), 1U);
 }
 
-// Otherwise every pod deletion would cost a victim search for every pending pod.
+// Retrying after every pod deletion would cost one victim search for each pending pod.
 TEST_F(PreemptionTest, APodIsNotRetriedIfADeletionLeavesPreemptionImpossible) {
   h.add(node("n"));
   h.add(running("low", "n", "1"));

@@ -82,6 +82,7 @@ TEST(StorageState, AnAssumedNodeCountsAsTheClaimsSelectedNode) {
   EXPECT_EQ(*state.claim(kData)->selectedNode(), base::Symbol("n2"));
 }
 
+// A stamp is a number that changes with its object, so that callers can detect stale derived data.
 TEST(StorageState, EveryChangeUpdatesTheStamp) {
   StorageState state;
   const auto stampOf = [&] { return state.claim(kData)->stamp; };

@@ -118,7 +118,7 @@ TEST(VolumeBinder, ATerminatingPodStopsWaitingForVolumesAndFreesItsNode) {
   EXPECT_EQ(h.scheduler->assumedPods(), 0U);
 }
 
-// No further event follows, so a timer must retry the bind.
+// After the exception no further event arrives, so a timer must retry the bind.
 TEST(VolumeBinder, APodIsBoundAlthoughTheBinderThrewAnExceptionFirst) {
   Bench h;
   h.podWithStaticVolume();
@@ -308,7 +308,7 @@ TEST(VolumeBinder, ABindByAnotherSchedulerEndsTheWaitForVolumes) {
 }
 
 TEST(VolumeBinder, ARestartedSchedulerResumesAnInterruptedBinding) {
-  Bench h;  // the objects below show the previous scheduler's writes
+  Bench h;  // The objects below are in the state that the previous scheduler left.
   h.see(boundVolume("2"));
   h.see(makeClaim("data").cls("local"));
   h.see(makeClaim("new").cls("made").version("2").selectedNode("n1"));

@@ -248,7 +248,7 @@ TEST(NodeVolumeLimits, AVolumeThatIsYetToBeProvisionedCounts) {
   EXPECT_EQ(h.lastCondition(), kTooMany);
 }
 
-TEST(NodeVolumeLimits, MigratedDisksOfAllKindsCountForTheDriver) {
+TEST(NodeVolumeLimits, InlineAndPersistentInTreeDisksCountTowardsTheCsiLimit) {
   SchedulerHarness h;
   h.add(makeNode("n").cpu("4").memory("8Gi"));
   h.see(makeCsiNode("n").driver("ebs.csi.aws.com", 1));
@@ -453,6 +453,7 @@ TEST(StorageOutage, PodsWithClaimsWaitWhileOtherPodsAreScheduled) {
   EXPECT_EQ(h.boundTo("p"), "n");
 }
 
+// Pods with the same shape share cached filter results.
 TEST(VolumeShapes, PodsShareAShapeOnlyIfTheyUseTheSameClaims) {
   const auto spec = [](const PodBuilder& pod) { return scheduling::shapeSpecOf(*pod.build()); };
   EXPECT_EQ(spec(makePod("a")), spec(makePod("b").ns("other")));

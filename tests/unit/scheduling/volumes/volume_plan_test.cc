@@ -28,6 +28,7 @@ std::shared_ptr<const VolumeFacts> factsOf(const StorageState& state, const kube
   return scheduling::makeVolumeFacts(state, *scheduling::volumeNeedsOf(*pod));
 }
 
+// Returns a bit mask of the reasons why the node cannot serve the pod's claims, or 0 if it can.
 std::uint64_t judge(const StorageState& state, const kubeapi::PodPtr& pod,
                     const kubeapi::NodePtr& node, VolumePlan* plan = nullptr) {
   const auto csi = state.csiNode(node->meta.name);
@@ -156,6 +157,7 @@ TEST(VolumeFacts, ZoneLabelsMayListSeveralZones) {
   EXPECT_THAT(rules("a__"), IsEmpty()) << "a malformed label is ignored";
 }
 
+// The epoch is a hash of the storage objects that a pod's claims depend on.
 TEST(VolumeFacts, TheEpochChangesOnlyWithRelevantStorageObjects) {
   Storage storage(makeClaim("data").cls("c"), makeClass("c").waits());
   const auto pod = podWith({"data"});
@@ -210,7 +212,7 @@ TEST(BoundClaims, MigratedVolumesUseTheCsiDriversTopologyKeys) {
 
 // ---- claims with WaitForFirstConsumer ----
 
-TEST(DelayedClaims, TakeTheSmallestVolumeThatSuits) {
+TEST(DelayedClaims, AreMatchedToTheSmallestSuitableVolume) {
   const auto wrong = [](std::string_view name) {
     return makeVolume(name).cls("c").capacity("1Gi");
   };
