@@ -199,7 +199,8 @@ RC_GTEST_PROP(WorkQueue, NoKeyIsLostOrHeldByTwoWorkers, ()) {
 
 std::string_view beforeDash(std::string_view key) { return key.substr(0, key.find('-')); }
 
-TEST_F(WorkQueueTest, TenantsTakeTurns) {
+// A tenant is the part of a key that names its owner, here the text before the dash.
+TEST_F(WorkQueueTest, KeysOfDifferentTenantsAreTakenRoundRobin) {
   WorkQueue queue("t", {}, clock_, 1, base::nullMetricSink(), {beforeDash, 100});
   for (const char* key : {"a-1", "a-2", "a-3", "b-1", "a-4", "b-2", "c-1"}) queue.add(key);
   std::vector<std::string> keys;
@@ -235,13 +236,13 @@ TEST_F(WorkQueueTest, OneTenantNeverHasAllWorkers) {
   EXPECT_EQ(queue.depth(), 1U);
 }
 
-// For any sequence of calls, while a tenant has a key waiting, each other tenant gets at most one
-// key before it is that tenant's turn.
+// For any sequence of calls, while one tenant has a key waiting, the queue hands out at most one
+// key of each other tenant before it serves the waiting tenant.
 RC_GTEST_PROP(WorkQueue, NoTenantGetsTwoKeysWhileAnotherWaits, ()) {
   base::ManualClock clock;
   WorkQueue queue("q", {}, clock, 1, base::nullMetricSink(), {beforeDash, 1000});
   std::map<std::string, std::set<std::string>> waiting;  // The keys of each tenant.
-  // For each waiting tenant, this counts the keys that each other tenant got in the meantime.
+  // For each waiting tenant, the number of keys of each other tenant that were taken meanwhile.
   std::map<std::string, std::map<std::string, int>> since;
   std::set<std::string> held;
   const auto waits = [&](const std::string& key) {

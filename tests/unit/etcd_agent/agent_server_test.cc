@@ -1,4 +1,4 @@
-// Requests without a token do not keep the agent from answering its operator.
+// Tests that requests without a token cannot prevent the agent from answering the operator.
 #include "cmd/etcd-agent/agent_server.h"
 
 #include <fcntl.h>
@@ -25,7 +25,8 @@ using ::testing::HasSubstr;
 
 class AgentServerTest : public ::testing::Test {
  protected:
-  // The test's client may still write when the server has refused a request and closed.
+  // Ignores SIGPIPE, because the client may still be writing when the server refuses a request and
+  // closes the connection.
   static void SetUpTestSuite() { ASSERT_NE(std::signal(SIGPIPE, SIG_IGN), SIG_ERR); }
 
   AgentServerTest() {
@@ -74,7 +75,7 @@ TEST_F(AgentServerTest, ThePeerStatusIsServedWithoutAToken) {
   EXPECT_THAT(answer->body, HasSubstr(R"("state":"empty")"));
 }
 
-// Without a limit, six such requests would occupy all threads.
+// The server limits concurrent peer status requests, because six would occupy all its threads.
 TEST_F(AgentServerTest, PeerStatusRequestsLeaveThreadsFreeWhileTheDiskHangs) {
   fs::create_directories(path_ / "member");
   const std::string note = (path_ / "member/stowage-note").string();
@@ -89,7 +90,7 @@ TEST_F(AgentServerTest, PeerStatusRequestsLeaveThreadsFreeWhileTheDiskHangs) {
   const auto role = get("/v1/role", true);
   ASSERT_TRUE(role);
   EXPECT_EQ(role->status, 200);
-  // All but two are refused at once.
+  // The server refuses all but two of the requests at once.
   const auto waiting = [&] {
     return std::count_if(asked.begin(), asked.end(), [](const auto& one) {
       return one.wait_for(0s) != std::future_status::ready;

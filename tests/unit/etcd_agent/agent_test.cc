@@ -17,7 +17,7 @@ using ::testing::IsEmpty;
 
 class EtcdAgentTest : public ::testing::Test {
  protected:
-  // The agent of db-0-<ordinal>.
+  // Returns the agent of the pod db-0-<ordinal>.
   std::unique_ptr<Agent> agentOf(int ordinal) {
     PeerOptions options;
     options.name = "db-0-" + std::to_string(ordinal);
@@ -70,7 +70,7 @@ TEST_F(EtcdAgentTest, ASwitchoverWithoutANewLeaderIsUnfinished) {
   EXPECT_THAT(answer.message, HasSubstr("bad leader transferee"));
 }
 
-TEST_F(EtcdAgentTest, WithoutACandidateTheLeaderStays) {
+TEST_F(EtcdAgentTest, ASwitchoverIsRefusedIfNoOtherMemberHasCaughtUp) {
   etcd_.at(1).status.applied = 10;
   etcd_.at(2).status.applied = 10;
   EXPECT_EQ(agentOf(0)->switchover(about("db-0-0")).verdict, Verdict::kRefused);
@@ -92,7 +92,7 @@ TEST_F(EtcdAgentTest, ALearnerJoinsByPromotion) {
   EXPECT_EQ(agentOf(1)->join(about("db-0-1")).verdict, Verdict::kWorking);
 }
 
-// A follower of etcd 3.6.4 never answers this request.
+// A follower of etcd 3.6.4 never answers a promotion request.
 TEST_F(EtcdAgentTest, TheLeaderIsAskedForAPromotion) {
   etcd_.add(3, /*learner=*/true);
   etcd_.lead(FakeEtcd::idOf(2));
@@ -112,7 +112,8 @@ TEST_F(EtcdAgentTest, TheAgentOfARemovedMemberConfirmsThatItHasLeft) {
   EXPECT_EQ(agentOf(2)->leave(about("db-0-2")).verdict, Verdict::kDone);
 }
 
-// The member's pod and volume must not be deleted while its vote counts.
+// The agent must refuse the removal, because the pod and volume of a voting member must not be
+// deleted.
 TEST_F(EtcdAgentTest, AMemberWhoseNameDiffersFromItsPodIsStillProtected) {
   etcd_.at(2).member.name = "infra2";
   auto goes = about("db-0-2");
@@ -122,7 +123,7 @@ TEST_F(EtcdAgentTest, AMemberWhoseNameDiffersFromItsPodIsStillProtected) {
     EXPECT_THAT(answer.message, HasSubstr("--name=db-0-2"));
   }
   EXPECT_THAT(etcd_.asked, IsEmpty());
-  // An update is allowed, because it may be what corrects the name.
+  // A disruption for an update is allowed, because the update may correct the member's name.
   EXPECT_EQ(agentOf(0)->preDisruption(about("db-0-2")).verdict, Verdict::kDone);
   etcd_.at(1).up = false;
   EXPECT_EQ(agentOf(0)->preDisruption(about("db-0-2")).verdict, Verdict::kRefused);
@@ -136,7 +137,8 @@ TEST_F(EtcdAgentTest, AMemberOfAnotherShardAtAPeersAddressDoesNotCount) {
   EXPECT_EQ(agentOf(2)->leave(about("db-0-2")).verdict, Verdict::kRefused);
   EXPECT_EQ(agentOf(2)->preDisruption(about("db-0-2")).verdict, Verdict::kRefused);
   EXPECT_THAT(etcd_.asked, IsEmpty());
-  // One known peer host is enough, whatever its name, port and scheme.
+  // The agent accepts the cluster as its own if one member has a known peer host, whatever that
+  // member's name, port and scheme.
   etcd_.at(1).member.peer_urls = {"https://h1:12380"};
   etcd_.at(1).member.name = "infra1";
   EXPECT_EQ(agentOf(2)->leave(about("db-0-2")).verdict, Verdict::kDone);
@@ -162,13 +164,14 @@ TEST_F(EtcdAgentTest, PodsOfOtherShardsAreRefused) {
   EXPECT_THAT(etcd_.asked, IsEmpty());
 }
 
-// The address of a member may belong to another member by now.
+// Member 2 lists an address at which member 1 answers. The agent must not count that answer as the
+// status of member 2.
 TEST_F(EtcdAgentTest, OnlyTheMemberItselfReportsItsStatus) {
   etcd_.at(2).member.client_urls = {FakeEtcd::urlOf(1)};
   EXPECT_EQ(agentOf(0)->preDisruption(about("db-0-0")).verdict, Verdict::kRefused);
 }
 
-TEST_F(EtcdAgentTest, CaughtUpIsMeasuredAgainstTheLeader) {
+TEST_F(EtcdAgentTest, AMemberHasCaughtUpOnlyIfItIsCloseToTheLeadersIndex) {
   EXPECT_EQ(agentOf(0)->postRestart(about("db-0-0")).verdict, Verdict::kDone);
   EXPECT_EQ(agentOf(1)->postRestart(about("db-0-1")).verdict, Verdict::kDone);
   etcd_.at(0).status.index = 5101;

@@ -1,4 +1,5 @@
-// Tests the failpoints at which tests make the agent exit. Other builds do not contain them.
+// Tests failpoints, which let a test make the agent exit after a chosen call to etcd. They exist
+// only in builds with STOWAGE_FAILPOINTS.
 #ifdef STOWAGE_FAILPOINTS
 
 #include "cmd/etcd-agent/failpoints.h"
@@ -19,7 +20,8 @@ class AgentFailpointsTest : public ::testing::Test {
   void SetUp() override { std::filesystem::remove(file_); }
   void TearDown() override { std::filesystem::remove(file_); }
 
-  // `before` is the caller's prefix for failpoint names, such as "init/".
+  // Returns an etcd client with a failpoint at `call`. `before` is the prefix that the client adds
+  // to the names of its calls, such as "init/".
   std::unique_ptr<EtcdApi> dyingAt(const std::string& call, const std::string& before) {
     auto failpoints = parseFailpoints(call + ":" + file_);
     EXPECT_TRUE(failpoints.has_value()) << call;

@@ -23,7 +23,7 @@ class FakeEtcd final : public EtcdApi {
     bool up = true;
   };
 
-  // Creates the members db-0-0, db-0-1, ... with the IDs 1, 2, ... The first leads in term 7.
+  // Creates the members db-0-0, db-0-1, ... with the IDs 1, 2, ... db-0-0 is the leader in term 7.
   explicit FakeEtcd(int count) {
     for (int i = 0; i < count; ++i) add(i);
   }
@@ -67,7 +67,7 @@ class FakeEtcd final : public EtcdApi {
     return one.member;
   }
   base::Status promote(const std::string& url, std::uint64_t id) override {
-    // If etcd has users, a follower never completes a promotion (etcd-io/etcd#20757).
+    // If etcd has user accounts, a follower never completes a promotion (etcd-io/etcd#20757).
     if (const auto asked_one = status(url); !asked_one || asked_one->leader != asked_one->member)
       return {base::Code::kUnavailable, url + ": no complete answer in time"};
     return change(url, fmt::format("promote {}", id),
@@ -83,7 +83,7 @@ class FakeEtcd final : public EtcdApi {
   }
 
   std::map<std::uint64_t, One> cluster;
-  std::vector<std::string> asked;           // the requests that change the cluster
+  std::vector<std::string> asked;           // the received requests to change the cluster
   std::optional<base::Status> refuse_next;  // if set, the next change fails with it
   bool transfers = true;                    // whether leadership transfers take effect
   std::uint64_t next_id = 100;

@@ -130,7 +130,7 @@ TEST(EtcdConfigFile, TheMetricsUrlComesFromTheAgentOrTheUserButNotBoth) {
   EXPECT_THAT(both.error().message(), HasSubstr("--etcd-metrics-port"));
 }
 
-TEST(EtcdConfigFile, ALearnerGetsAllMembers) {
+TEST(EtcdConfigFile, ALearnersInitialClusterListsAllMembers) {
   MemberList list;
   list.members = {{1, "db-0-0", {"http://h0:2380", "http://g0:2380"}, {}, false},
                   {0xab, "", {"http://h2:2380"}, {}, false},

@@ -1,5 +1,5 @@
-// Tests Init against in-memory members: what it does, in which order, and that it may be killed at
-// any point.
+// Tests Init, which prepares a member before etcd starts, against an in-memory etcd cluster. The
+// tests check its steps, their order, and that it can run again after it was killed.
 #include "cmd/etcd-agent/init.h"
 
 #include <gmock/gmock.h>
@@ -139,7 +139,7 @@ TEST_F(EtcdInitTest, ARequestThatEtcdRefusesIsRetried) {
   EXPECT_EQ(etcd_.asked.size(), 2U);
 }
 
-// An agent of another cluster may answer at an address.
+// A peer's address may have been reassigned to an agent of another cluster.
 TEST_F(EtcdInitTest, AgentsOfOtherClustersDoNotCount) {
   etcd_.cluster.clear();
   peer_client_.say(0, DataDirState::kEmpty, "ns/other-0");

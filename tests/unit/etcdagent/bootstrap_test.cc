@@ -27,7 +27,8 @@ std::string said(const Step& step) {
   return kNames[step.index()];
 }
 
-// Returns a view in which the other initial members, db-0-1 and db-0-2, report these states.
+// Returns peer states in which the other initial members, db-0-1 and db-0-2, report `one` and
+// `two`. nullopt means that the member did not answer.
 PeerStates heard(std::optional<State> one, std::optional<State> two) {
   PeerStates around;
   around.expected = {{"db-0-1", one}, {"db-0-2", two}};
@@ -151,7 +152,7 @@ TEST(EtcdBootstrap, AMemberWithDataStartsUnlessItWasRemoved) {
   EXPECT_EQ(next(State::kMember, around), "set aside");
 }
 
-// The agent must not mistake it for a removed member and set its data aside.
+// The agent must not mistake the renamed member for a removed one and move its data aside.
 TEST(EtcdBootstrap, AMemberStartsIfAnAdoptedClusterListsItUnderAnotherName) {
   PeerStates around = heard(State::kMember, State::kMember);
   around.cluster = formed();
@@ -178,6 +179,7 @@ TEST(EtcdBootstrap, ARunningClusterIsNeverReplaced) {
   EXPECT_EQ(said(nextStep({State::kMember, 0, true}, around, kSelf, kLag)), "withdraw");
 }
 
+// The other volumes may be copies of this member's volume. Only the peers' agents can report that.
 TEST(EtcdBootstrap, AMemberThatExpectsCopiesOfItsVolumeWaitsForAPeersAnswer) {
   const Self self{"db-0-0", "h0", true, 7, true};
   const DataDirStatus own{State::kMember, 0, false,

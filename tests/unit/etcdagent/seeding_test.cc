@@ -1,5 +1,5 @@
-// Tests which member seeds a shard, which means that it starts a new etcd cluster from its data.
-// Also tests the advice that administrators get in the conditions.
+// Tests which member seeds a shard, that is, starts a new etcd cluster from the data on its volume.
+// Also tests the recovery advice that administrators see in the conditions.
 #include "etcdagent/seeding.h"
 
 #include <gmock/gmock.h>

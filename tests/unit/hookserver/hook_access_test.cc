@@ -36,7 +36,7 @@ std::string padded(const BIGNUM* number, int size) {
 // Signs tokens as an API server does.
 class Issuer {
  public:
-  // An empty `curve` is RSA.
+  // An empty `curve` creates an RSA key.
   Issuer(std::string id, std::string algorithm, std::string curve)
       : id_(std::move(id)),
         algorithm_(std::move(algorithm)),
@@ -162,7 +162,7 @@ TEST_F(HookAccessTest, OnlyTokensSignedWithAKnownKeyAreValid) {
   }
 }
 
-TEST_F(HookAccessTest, OnlyThePresentOperatorIsAuthorized) {
+TEST_F(HookAccessTest, OnlyTheConfiguredOperatorAccountIsAuthorized) {
   const auto may = [&](const char* user) {
     return *access_.authorize({user, {}, {}, {}}, "/v1/leave", "post", {});
   };
@@ -198,7 +198,7 @@ TEST_F(HookAccessTest, KnownKeysAreUsedWhileTheApiServerIsDown) {
   EXPECT_EQ(owner(issuer_.sign(claims())), kOperator);
 }
 
-TEST_F(HookAccessTest, TheFallbackIsAskedOnlyWithoutKeys) {
+TEST_F(HookAccessTest, TheFallbackAuthenticatorIsUsedOnlyIfTheKeysCannotBeRead) {
   AnyToken any;
   HookAccess::Options with_fallback = options();
   with_fallback.fallback = &any;

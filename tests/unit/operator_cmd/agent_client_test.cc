@@ -159,7 +159,7 @@ TEST_F(AgentClientTest, OversizedResponsesAreRejected) {
   EXPECT_EQ(endless.error().code(), base::Code::kUnavailable) << endless.error().message();
 }
 
-// Otherwise an agent could create a metric series for each of 900 status codes.
+// With one label value per status code, an agent could create 900 metric series.
 TEST_F(AgentClientTest, UnusualCodesAreCountedByTheirClass) {
   testing::RecordingMetricSink metrics;
   AgentClient client(tokens_, {1, 1}, {1, 0}, metrics, client_clock_, {});
@@ -238,7 +238,7 @@ TEST_F(RoleProberTest, RemembersRolesAndIgnoresAnOlderTerm) {
   EXPECT_FALSE(prober_.roleOf("u2").has_value());
 }
 
-TEST_F(RoleProberTest, AnAnswerWithoutATermCountsAtOnceAndALowerTermWhenItIsRepeated) {
+TEST_F(RoleProberTest, ARoleWithoutATermIsAcceptedAtOnceAndALowerTermOnlyWhenRepeated) {
   server_.enqueue(answerJson(200, R"({"role":"leader","term":5})"));
   server_.enqueue(answerJson(200, R"({"role":"follower"})"));
   server_.onRequest(answerJson(200, R"({"role":"leader","term":2})"));
@@ -331,7 +331,8 @@ TEST_F(RoleProberTest, AMemberThatIsNotProbedKeepsItsRole) {
   ASSERT_TRUE(server_.waitForRequests(2, std::chrono::seconds(10)));
 }
 
-// Member 0 of one shard has an agent of its own, and all other members share one.
+// The fixture probes one shard. `server_` acts as the agent of member 0, and `others_` as the agent
+// of all other members.
 class ShardProbes : public AgentClientTest {
  protected:
   ShardProbes() {
@@ -385,6 +386,8 @@ class ShardProbes : public AgentClientTest {
                      base::nullMetricSink()};
 };
 
+// `cut_off` means that the agent is unreachable and that no other agent of the shard has answered
+// meanwhile, so the fault may be in the operator's own network.
 TEST_F(ShardProbes, AMemberIsCutOffUntilAnotherAnswersBetweenTwoOfItsFailures) {
   server_.onRequest(answerJson(200, R"({"role":"leader"})"));
   others_.onRequest(answerJson(503, "{}"));

@@ -77,7 +77,7 @@ TEST_F(ApiObjectsTest, AnEvictionIsNotRepeatedByTheClient) {
   EXPECT_TRUE(api_.calls().back().honours_retry_after);
 }
 
-// The error is that of kube-apiserver 1.36. tests/integration/client checks it against a real
+// kube-apiserver 1.36 returns this error. tests/integration/client checks that against a real
 // server.
 TEST_F(ApiObjectsTest, APatchForAnObjectThatWasCreatedAgainIsAConflict) {
   api_.fail(apiError(422, "Invalid",

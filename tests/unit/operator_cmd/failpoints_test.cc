@@ -1,4 +1,5 @@
-// Tests the failpoints at which tests make the operator exit. Other builds do not contain them.
+// Tests failpoints, which let a test make the operator exit before or after a chosen call. They
+// exist only in builds with STOWAGE_FAILPOINTS.
 #ifdef STOWAGE_FAILPOINTS
 
 #include "cmd/operator/failpoints.h"

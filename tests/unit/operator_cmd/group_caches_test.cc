@@ -24,8 +24,8 @@ using ::testing::ElementsAre;
 using ::testing::UnorderedElementsAre;
 using namespace std::chrono_literals;
 
-// A fake API server that serves only watches: the initial objects of each resource, then its
-// events.
+// A fake API server that serves only watches. Each watch sends the initial objects of its resource,
+// and then the events.
 class WatchedApi final : public k8sclient::ApiClient {
  public:
   void begin(const std::string& plural, const Json& object) { push(plural, "ADDED", object); }
@@ -133,7 +133,8 @@ class GroupCachesTest : public ::testing::Test {
     caches_.start();
     for (const std::string& plural : caches_.resources()) api_.listed(plural);
     ASSERT_TRUE(testing::waitFor([&] { return caches_.allSynced(); }, 10s));
-    // All watches are idle once the first lists have reported their groups.
+    // Wait until the initial lists have requeued all three groups. After that, the watches are
+    // idle.
     ASSERT_TRUE(testing::waitFor([&] { return reported().size() == 3; }, 10s));
     forget();
   }
@@ -141,7 +142,7 @@ class GroupCachesTest : public ::testing::Test {
     const std::scoped_lock lock(mutex_);
     return reported_;
   }
-  // Pods that were reported.
+  // Returns the pods that were queued for a role probe.
   std::set<std::string> pods() {
     const std::scoped_lock lock(mutex_);
     return pods_;
@@ -266,7 +267,7 @@ TEST_F(GroupCachesTest, APodIsProbedAgainWhenItsStatusChangesAndNotItsLabels) {
   EXPECT_TRUE(testing::waitFor([&] { return pods().contains("ns/a-0-1"); }, 5s));
 }
 
-// Their agents were not probed while the group did not exist.
+// The operator did not probe the pods' agents while the group did not exist.
 TEST_F(GroupCachesTest, PodsOfAGroupThatIsCreatedAgainAreProbedAgain) {
   begin();
   api_.push("statefulgroups", "DELETED", group("a", 1));
@@ -310,7 +311,7 @@ TEST_F(GroupCachesTest, AnUnreachableNodeRequeuesTheGroupsOnIt) {
             ObservedNode::State::kFenced);
 }
 
-TEST_F(GroupCachesTest, ANodeInANewZoneRequeuesAPairThatCountedAsSpread) {
+TEST_F(GroupCachesTest, ANodeInANewZoneRequeuesATwoReplicaGroupWithSpreadTrue) {
   begin();
   Json pair = group("c", 2, "other");
   pair["spec"]["replicas"] = 2;
@@ -325,14 +326,14 @@ TEST_F(GroupCachesTest, ANodeInANewZoneRequeuesAPairThatCountedAsSpread) {
   expectReported(ElementsAre("other/c"));
 }
 
-// Domains are counted again at once, without waiting for the next resync.
+// The operator counts the failure domains again at once, without waiting for the next resync.
 TEST_F(GroupCachesTest, ANodeInAnotherDomainRequeuesGroupsOnItAndUnspreadOnes) {
   const auto in = [](Json one, const char* zone) {
     one["metadata"]["labels"]["topology.kubernetes.io/zone"] = zone;
     return one;
   };
   begin();
-  // The other groups have not read any zones yet.
+  // Zones are counted on demand, and the test calls observe() only for group c.
   Json scattered = group("c", 2, "other");
   scattered["spec"]["topology"]["failureDomains"] = {
       {{"topologyKey", "topology.kubernetes.io/zone"}}};

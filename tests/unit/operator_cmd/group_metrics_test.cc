@@ -59,7 +59,7 @@ TEST(GroupMetrics, FollowCreatedAndDeletedGroups) {
   group->spec.membership.mode = kubeapi::group::HookMode::kNone;
   EXPECT_THAT(registry.render(),
               HasSubstr("stowage_claims_quarantined{group=\"db\",namespace=\"shop\"} 0\n"));
-  // An older operator wrote no availableVoters, so the metric uses the available members.
+  // A status from an older operator lacks availableVoters, so the metric uses `available` instead.
   group->status.shards[1].available_voters.reset();
   EXPECT_THAT(registry.render(),
               HasSubstr("stowage_shard_headroom_min{group=\"db\",namespace=\"shop\"} 3\n"));
@@ -75,11 +75,13 @@ TEST(GroupMetrics, FollowCreatedAndDeletedGroups) {
                 HasSubstr(fmt::format(
                     "stowage_group_skewed{{group=\"db\",namespace=\"shop\"}} {}\n", value)));
   }
-  // A group that is still forming has no headroom series.
+  // Headroom is the number of available voters above the minimum. A group that is starting for the
+  // first time has no headroom series.
   group->status.conditions[0].reason = "Forming";
   EXPECT_THAT(registry.render(), Not(HasSubstr("stowage_shard_headroom_min{")));
   group->status.conditions[0].reason = "QuorumLost";
-  // Neither has a hibernated or deleted group, whose pods are meant to be gone.
+  // A hibernated or deleted group has no headroom series either, because its pods are stopped on
+  // purpose.
   group->spec.run_policy = kubeapi::group::RunPolicy::kHibernated;
   EXPECT_THAT(registry.render(), Not(HasSubstr("stowage_shard_headroom_min{")));
   group->spec.run_policy = kubeapi::group::RunPolicy::kRunning;
@@ -109,8 +111,8 @@ TEST(GroupMetrics, AnAddedShardLacksHeadroomOnlyAfterALoss) {
   EXPECT_THAT(registry.render(), HasSubstr(headroom + "-2\n"));
 }
 
-// For a paused group, it is unknown whether the template would be accepted. That must not fire an
-// alert.
+// A condition with status Unknown has no series, so it cannot fire an alert. For example,
+// TemplateValid is Unknown for a paused group.
 TEST(GroupMetrics, UnknownValuesAreAbsent) {
   auto group = std::make_shared<kubeapi::StatefulGroup>();
   group->status.conditions = {{"TemplateValid", "False", "Rejected", "", {}, 1},
@@ -142,7 +144,7 @@ std::string degradedSeries(const std::string& ns, const std::string& name, int v
       value);
 }
 
-// The series limit applies to groups, although each group has several condition series.
+// The limit counts groups and not series, although each group has several condition series.
 TEST(GroupMetrics, EveryGroupHasAllItsSeriesUpToTheLimitOfGroups) {
   GroupFacts facts;
   for (std::size_t i = 0; i < kMaxShownGroups; ++i) {
@@ -158,7 +160,7 @@ TEST(GroupMetrics, EveryGroupHasAllItsSeriesUpToTheLimitOfGroups) {
   EXPECT_THAT(registry.render(), HasSubstr("stowage_metrics_dropped_total{reason=\"series\"} 0\n"));
 }
 
-// One namespace has more groups than the limit, and its names sort first.
+// Namespace "a" alone has more groups than the limit, and its groups come first in sort order.
 TEST(GroupMetrics, ALargeNamespaceDoesNotHideAlertingGroupsOfAnother) {
   GroupFacts facts;
   for (std::size_t i = 0; i < kMaxShownGroups + 5; ++i)

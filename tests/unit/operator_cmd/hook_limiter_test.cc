@@ -1,4 +1,5 @@
-// Hanging agents may delay each other, but no other agents.
+// Tests the limits on concurrent hook calls. Hanging agents may delay each other, but must not
+// delay the agents of other namespaces.
 #include "cmd/operator/hooks/hook_limiter.h"
 
 #include <gmock/gmock.h>
@@ -71,7 +72,7 @@ TEST_F(HookLimiterTest, SlownessIsForgottenAfterAMinute) {
   expectNoLimit("slow");
 }
 
-// No call has been slow yet.
+// The total limit already applies before any call in the namespace has been slow.
 TEST_F(HookLimiterTest, HangingAgentsLeaveAWorkerToOthers) {
   std::vector<Turn> turns;
   for (int i = 0; i < kAll; ++i) turns.push_back(turns_.take("new"));

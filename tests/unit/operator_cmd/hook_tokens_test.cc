@@ -77,7 +77,7 @@ TEST_F(HookTokensTest, ARefusedTokenIsNotUsedAgain) {
 
 // If agents refuse every token, or a permission is missing, probing a thousand pods must not cause
 // a thousand token requests.
-TEST_F(HookTokensTest, TheServerIsNotAskedAgainAtOnce) {
+TEST_F(HookTokensTest, RefusalsAndErrorsDoNotCauseAnImmediateNewTokenRequest) {
   api_.answer(answer("a", seconds(1000)));
   EXPECT_EQ(tokens_.tokenFor("one").value(), "a");
   for (int i = 0; i < 100; ++i) {

@@ -178,7 +178,7 @@ TEST(Crd, SchemaAndTypedSpecHaveTheSameDefaults) {
   const Json hook = {{"http", {{"port", 1}}}};
   const Json key = {{"topologyKey", "k"}};
   const Json specs[] = {{{"template", pod_template}},
-                        // This spec sets nested objects only in part.
+                        // This spec sets only some fields of its nested objects.
                         {{"template", pod_template},
                          {"updateStrategy", {{"rollingUpdate", Json::object()}}},
                          {"roleProbe", hook},

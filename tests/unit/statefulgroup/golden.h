@@ -1,6 +1,6 @@
 // Compares rendered objects with the golden files in tests/golden/statefulgroup. With
-// STOWAGE_UPDATE_GOLDEN=1 in the environment, a test writes the files instead. Within one render
-// version, what pods run or require must never change, so such a difference is a bug.
+// STOWAGE_UPDATE_GOLDEN=1 in the environment, a test writes the files instead. A difference in what
+// a pod runs or requires is a bug, unless the revision's renderVersion has changed too.
 #pragma once
 
 #include <gtest/gtest.h>

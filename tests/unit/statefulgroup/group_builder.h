@@ -1,4 +1,4 @@
-// Groups for tests, decoded from JSON as the operator gets them.
+// Builds StatefulGroups for tests by decoding them from JSON, as the operator does.
 #pragma once
 
 #include <gtest/gtest.h>

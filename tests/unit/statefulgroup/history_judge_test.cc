@@ -1,5 +1,5 @@
-// HistoryJudge is tested with invented histories: good ones, and one for each violation that it has
-// to find.
+// HistoryJudge reads the sequence of changes in a namespace and reports unsafe actions of the
+// operator. These tests give it made-up sequences: valid ones, and one for each kind of violation.
 #include "testing/statefulgroup/history_judge.h"
 
 #include <gmock/gmock.h>
@@ -206,8 +206,8 @@ TEST_F(HistoryJudgeTest, IgnoresChangesByOtherClients) {
   EXPECT_THAT(judge.violations(), IsEmpty());
 }
 
-// maySpareOne() returns whether another member may be deleted while `away` members are unready. The
-// shard has five members unless the spec says otherwise.
+// maySpareOne() returns whether HistoryJudge allows deleting a ready member while `away` other
+// members are unready. The shard has five members unless the spec sets `replicas`.
 class HistoryJudgeFloors : public HistoryJudgeTest {
  protected:
   bool maySpareOne(Json spec, int away) {
@@ -289,7 +289,7 @@ TEST_F(HistoryJudgeTest, IgnoresDeletionsByOtherClients) {
   EXPECT_THAT(judge.violations(), IsEmpty());
 }
 
-// In these histories, the operator deletes and changes nothing.
+// In these tests, only other clients evict pods. The operator deletes and changes nothing.
 class HistoryJudgeDrains : public HistoryJudgeTest {
  protected:
   HistoryJudgeDrains() : HistoryJudgeTest(OperatorActions()) {}
@@ -324,8 +324,8 @@ TEST_F(HistoryJudgeDrains, AllowsEvictingAnUnreadyMember) {
   EXPECT_THAT(judge_.violations(), IsEmpty());
 }
 
-// One of four members has left, but its pod still exists. One of the remaining three may be
-// evicted.
+// One of four members has left the consensus, but its pod still exists. One of the remaining three
+// may be evicted.
 TEST_F(HistoryJudgeDrains, DoesNotCountFormerMembers) {
   Json left = unready(pod(3));
   left["metadata"]["annotations"] = {{"stowage.dev/request", "leave 1"},
@@ -355,7 +355,7 @@ TEST_F(HistoryJudgeDrains, ReportsEvictionsOnlyWhileABudgetApplies) {
   EXPECT_TRUE(may_take_all(Json::object(), true));
 }
 
-TEST_F(HistoryJudgeTest, ReportsTheRemovalOfAWantedMember) {
+TEST_F(HistoryJudgeTest, ReportsTheRemovalOfAMemberThatTheSpecStillRequires) {
   change({{"replicas", 1}});
   gone("pods", pod(2));
   gone("pods", pod(1));
@@ -438,7 +438,7 @@ TEST_F(HistoryJudgeTest, UsesTheLastSeenGroupWhileItsWatchIsInterrupted) {
 TEST_F(HistoryJudgeTest, ForgetsPodsWhenTheirWatchIsInterrupted) {
   judge_.see({0, Kind::kLost, "pods", {}});
   put("pods", pod(0, "anew"));
-  gone("pods", pod(1));  // it may have been deleted during the interruption
+  gone("pods", pod(1));  // the pod may have been deleted during the interruption
   EXPECT_THAT(judge_.violations(), IsEmpty());
 }
 

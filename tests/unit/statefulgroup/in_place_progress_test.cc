@@ -84,8 +84,8 @@ TEST(InPlaceProgress, AContainerThatAlreadyHasItsImageIsNotRestarted) {
   EXPECT_EQ(changedBack("db:1", R"(,"observedGeneration":2)"), Kind::kRestarting);
 }
 
-// A pod without a readiness probe may stay Ready during the restart, so the time of that condition
-// cannot be used.
+// A pod without a readiness probe may stay Ready during the restart, so the transition time of its
+// Ready condition cannot be used.
 TEST(InPlaceProgress, MinReadySecondsCountFromTheRestart) {
   const char* restarted =
       R"({"name":"c","containerID":"c2","state":{"running":{"startedAt":"2026-01-02T00:00:55Z"}}})";
@@ -95,7 +95,8 @@ TEST(InPlaceProgress, MinReadySecondsCountFromTheRestart) {
   EXPECT_EQ(early.requeue_after, base::Duration(seconds(3)));
 }
 
-// A crash of the old container is not the restart that the change asks for.
+// Until the kubelet has observed the new generation, a new container ID may come from a crash and
+// not from the update.
 TEST(InPlaceProgress, AChangeThatTheNodeHasNotSeenIsNotComplete) {
   const char* another = R"({"name":"c","containerID":"c2"})";
   EXPECT_EQ(imageChange(another, 0, R"(,"observedGeneration":2)").kind, Kind::kResizing);

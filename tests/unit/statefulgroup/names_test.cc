@@ -52,7 +52,7 @@ TEST(Names, NamesOfUnrelatedPodsAreNotParsedAsMembers) {
 }
 
 std::string anyGroupName() {
-  // Short pieces that look like our own suffixes make collisions likely.
+  // Building names from the operator's own suffixes makes collisions likely.
   std::string name = *rc::gen::element<std::string>("a", "b");
   const int pieces = *rc::gen::inRange(0, 3);
   for (int i = 0; i < pieces; ++i) {
@@ -68,8 +68,8 @@ RC_GTEST_PROP(Names, PodNamesParseBackToTheirReplica, ()) {
   RC_ASSERT(names.replicaOf(names.pod(replica)) == replica);
 }
 
-// Two groups in a namespace never need the same Service name. Services have more name patterns than
-// any other kind.
+// Two groups in a namespace never need the same Service name. The test checks Services because they
+// have more name patterns than any other kind.
 RC_GTEST_PROP(Names, TwoShardedGroupsNeverShareAName, ()) {
   const std::string first = anyGroupName();
   const std::string second = anyGroupName();

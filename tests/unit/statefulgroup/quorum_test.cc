@@ -32,6 +32,7 @@ TEST(Quorum, IsAMajority) {
   EXPECT_EQ(quorumOf(-1), 0);
 }
 
+// The floor is the number of a shard's voters that must stay available.
 TEST(Floor, FollowsTheTypeOfConsensus) {
   EXPECT_EQ(floorOf(specOf(3), 3), 2);
   EXPECT_EQ(floorOf(specOf(5), 5), 3);
@@ -73,6 +74,8 @@ TEST(Floor, ASingleVoterMustStayUnlessSingleReplicaIsAllow) {
   EXPECT_EQ(minAvailable(spec, {}), std::nullopt);
 }
 
+// The budget is the minAvailable of the shard's PodDisruptionBudget. The braced argument holds the
+// observed numbers of voters, members and pods. If it is empty, the spec's numbers apply.
 TEST(Budget, AssumesThatEveryMissingPodIsAVoter) {
   Spec spec = specOf(5);
   spec.consensus.voters = 3;
@@ -144,12 +147,13 @@ RC_GTEST_PROP(Budget, AllowedDisruptionsKeepTheMinimumOfVoters, ()) {
   }
 }
 
-// The shard is scaled from three members to one, which may be evicted. It needs a budget until the
-// other two have left.
+// The shard is scaled from three members to one, and singleReplica allows evicting the last member.
+// The shard still needs a budget until the other two have left.
 TEST(Budget, StaysWhileMoreThanOneMemberExists) {
   Spec spec = specOf(1);
   spec.disruption.single_replica = kubeapi::group::SingleReplica::kAllow;
-  // After one member has left, its pod exists briefly. The two remaining voters must both stay.
+  // The pod of a member that has left still exists briefly. Neither of the two remaining voters may
+  // be evicted during that time.
   EXPECT_EQ(minAvailable(spec, {3, 3, 3}), 3);
   EXPECT_EQ(minAvailable(spec, {1, 1, 1}), std::nullopt);
 }
@@ -163,7 +167,7 @@ TEST(Budget, IncludesLearnersAmongTheAvailablePods) {
   spec.disruption.min_available = 3;
   EXPECT_EQ(floorOf(spec, 3), 2);
   EXPECT_EQ(minAvailable(spec, {3, 5, 5}), 4);
-  // At least one of two voters always stays.
+  // At least one of two voters must always remain available.
   spec = specOf(3);
   spec.consensus.voters = 2;
   spec.disruption.budget = kubeapi::group::BudgetType::kMinAvailable;
@@ -171,8 +175,8 @@ TEST(Budget, IncludesLearnersAmongTheAvailablePods) {
   EXPECT_EQ(floorOf(spec, 2), 1);
 }
 
-// Members are added and removed one at a time. The budget that is published before a step holds
-// before, during and after it. After the last step it is that of the new size.
+// Members are added and removed one at a time. The budget that is published before a step must
+// protect enough voters both before and after that step. In the end, it must match the new size.
 RC_GTEST_PROP(Budget, IsRaisedBeforeAStepAndLoweredAfterIt, ()) {
   const int from = *rc::gen::inRange(1, 5) * 2 + 1;
   const int to = *rc::gen::inRange(1, 5) * 2 + 1;

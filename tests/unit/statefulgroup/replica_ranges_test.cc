@@ -32,7 +32,7 @@ TEST(ReplicaRanges, ContainExactlyTheEncodedReplicas) {
   }
 }
 
-// Users who may write the status can put anything there.
+// The text comes from the status, where users with write access can put any value.
 TEST(ReplicaRanges, IgnoreMalformedParts) {
   for (const char* text : {"", " ", "/", "0", "0/", "-/-", "x/0", "0/x", "1,2/0", "0-x/0", "9-0/0"})
     EXPECT_FALSE(ReplicaRanges(text).contains({0, 0})) << text;

@@ -158,7 +158,8 @@ TEST(RevisionData, KeepsEmptyFieldsThatHaveAMeaning) {
   // A null in a map becomes an empty string, which the node's label must then match.
   EXPECT_NE(pod(R"(,"nodeSelector":{"a":null})"), pod(""));
   EXPECT_NE(pod(R"(,"resources":{})"), pod(""));
-  // Refused unless the RuntimeClass has that overhead.
+  // Admission rejects an empty overhead unless the RuntimeClass has the same overhead, so it
+  // differs from an absent one.
   EXPECT_NE(pod(R"(,"overhead":{})"), pod(""));
   EXPECT_NE(dataWith(inContainer({{"securityContext", Json::object()}})), dataWith());
 }

@@ -138,7 +138,7 @@ TEST(ChooseRevision, TakesAnotherNameWhenItsNameIsTaken) {
   ASSERT_EQ(choice.kind, Kind::kCreate);
   EXPECT_EQ(choice.collisions, 2);
   EXPECT_EQ(choice.revision->name(), named(2));
-  // The caller has counted three collisions, because creating the third name failed as well.
+  // The caller passes a collision count of three, because the third name was also taken.
   EXPECT_EQ(chooseRevision(group, history, 3).revision->name(), named(3));
   EXPECT_EQ(chooseRevision(group, readHistory(group, {}), -5).collisions, 0);
   // Once the revision exists, it is found even if the collision count was never saved.
@@ -156,10 +156,10 @@ TEST(ChooseRevision, IsBlockedByARevisionOfANewerOperator) {
   EXPECT_FALSE(choice.revision.has_value());
   EXPECT_EQ(choice.problem.code(), base::Code::kUnsupported);
   EXPECT_THAT(choice.problem.message(), HasSubstr("db-new: data: made by a newer operator"));
-  // It blocks nothing if a readable revision has a higher number.
+  // The newer operator's revision blocks nothing if a readable revision has a higher number.
   EXPECT_EQ(chooseRevision(group, readHistory(group, {stored("x:1", 9), newer}), 0).kind,
             Kind::kCurrent);
-  // A revision that cannot be read blocks nothing, and its number is not used again.
+  // A malformed revision blocks nothing, and its number is not used again.
   const auto broken = chooseRevision(group, readHistory(group, {object("db-bad", 8, "{}")}), 0);
   EXPECT_EQ(broken.kind, Kind::kCreate);
   EXPECT_EQ(broken.revision->number(), 9);

@@ -13,8 +13,8 @@
 namespace stowage::statefulgroup {
 namespace {
 
-// Returns the most voters that one domain can hold, if the voters of each slot are in different
-// domains. It tries every placement.
+// A slot is a set of up to three voters whose pods must run in different failure domains. This
+// function tries every such placement, and returns the most voters that end up in one domain.
 int worstDomain(const std::vector<int>& slots, int domains) {
   int worst = 0;
   std::vector<int> at(slots.size());
@@ -60,7 +60,7 @@ TEST(Slots, TheSlotCountNeverExceedsTheToleratedFailures) {
   EXPECT_FALSE(slotsAreSafe(oneAfterTheOther(2)));
 }
 
-// All placements of 3, 5 and 7 voters over three and four domains, and of 9 over three.
+// Tries every placement of 3, 5 and 7 voters in three and four domains, and of 9 voters in three.
 TEST(Slots, NoPlacementPutsMoreVotersInADomainThanMayBeLost) {
   for (const int voters : {3, 5, 7, 9}) {
     const auto slots = oneAfterTheOther(voters);
@@ -72,8 +72,8 @@ TEST(Slots, NoPlacementPutsMoreVotersInADomainThanMayBeLost) {
   }
 }
 
-// This is why a slot is not floor(ordinal/3): with a gap in the ordinals, two of three voters could
-// share a domain.
+// The operator does not compute a slot as floor(ordinal/3), because with a gap in the ordinals, two
+// of three voters could share a domain.
 TEST(Slots, DerivingSlotsFromOrdinalsIsUnsafeWithAGap) {
   const std::vector<int> ordinals = {0, 2, 3};  // 1 is offline
   std::vector<int> slots;
@@ -85,7 +85,7 @@ TEST(Slots, DerivingSlotsFromOrdinalsIsUnsafeWithAGap) {
 }
 
 TEST(Slots, RecreatedVotersReuseTheFreedSlots) {
-  // The pods of the second and the last voter of slots 0 0 0 1 1 were deleted.
+  // Five voters had the slots 0, 0, 0, 1, 1. The pods of the second and the last were deleted.
   EXPECT_EQ(slotForNewVoter(std::vector<int>{0, 0, 1}), 0);
   EXPECT_EQ(slotForNewVoter(std::vector<int>{0, 0, 0, 1}), 1);
   EXPECT_EQ(slotForNewVoter(std::vector<int>{}), 0);
@@ -94,7 +94,7 @@ TEST(Slots, RecreatedVotersReuseTheFreedSlots) {
 
 TEST(Slots, VotersMoveOnlyWhenTooManySlotsAreInUse) {
   EXPECT_TRUE(compactSlots(oneAfterTheOther(7)).empty());
-  // Of seven voters two of the first slot have left.
+  // There were seven voters, and two voters of slot 0 have left.
   const std::vector<int> sparse = {0, 1, 1, 1, 2};
   const auto moves = compactSlots(sparse);
   ASSERT_EQ(moves.size(), 1U);

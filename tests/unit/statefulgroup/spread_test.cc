@@ -46,8 +46,8 @@ TEST(Spread, ADomainMayHoldAsManyVotersAsTheShardCanLose) {
   EXPECT_THAT(skewed.message, HasSubstr("shard 0: more than 1 in zone a"));
 }
 
-// Each string of `layout` is a shard, and each letter is the node of a member. The first member
-// leads.
+// Each string of `layout` describes a shard, and each letter names the node of one member. The
+// first member is the leader.
 std::vector<ShardView> shardsOnNodes(const std::vector<std::string>& layout, char cordoned = 0) {
   std::vector<ShardView> shards;
   for (const std::string& nodes : layout) {

@@ -1,4 +1,4 @@
-// What the status of a running group says while an added shard starts.
+// Tests the conditions of a running group while a newly added shard starts.
 #include <gmock/gmock.h>
 
 #include <chrono>

@@ -1,4 +1,5 @@
-// A pod is updated in place only if admission would give a new pod the same result.
+// A pod is updated in place only if the result equals what admission webhooks would produce for a
+// new pod.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/group_harness.h"

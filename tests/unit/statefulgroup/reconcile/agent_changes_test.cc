@@ -1,5 +1,5 @@
-// Tests changes to spec.agent of a running group, such as added or corrected commands, and role
-// commands that give wrong results.
+// Tests changes to spec.agent of a running group, such as adding or correcting a hook command. Also
+// tests role commands that fail or report an unknown role.
 #include <gmock/gmock.h>
 
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"

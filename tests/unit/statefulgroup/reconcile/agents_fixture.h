@@ -37,7 +37,8 @@ class GroupWithAgents : public GroupHarness {
     }
   }
 
-  // Runs the operator and the cluster, and lets five seconds pass whenever both are at rest.
+  // Runs the operator and the cluster for `seconds`. The clock advances by five seconds whenever
+  // neither has anything left to do.
   void runFor(int seconds) {
     for (int passed = 0; passed < seconds; passed += 5) {
       electLeaders();

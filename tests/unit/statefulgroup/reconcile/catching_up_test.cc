@@ -84,6 +84,7 @@ TEST_F(CatchingUp, AMemberIsAskedAgainAfterItsContainersHaveCrashed) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
+// The caught-up-run annotation records which run of the pod's containers has caught up.
 TEST_F(CatchingUp, ACaughtUpAnnotationWithoutARunIdAppliesToTheCurrentContainers) {
   put(1, 3, gates());
   asAnotherClient([&] {

@@ -1,6 +1,6 @@
-// A group adopts a claim together with the pod that uses it. It adopts a claim without a pod only
-// if no other owner has a right to it. Otherwise, with whenDeleted Delete, the data of others would
-// be deleted with the group.
+// A group adopts a claim together with the pod that uses it. It adopts a claim that no pod uses
+// only if no other workload has a right to it. Otherwise, deleting a group that has `whenDeleted:
+// Delete` would delete another workload's data.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/simulated_objects.h"
@@ -65,7 +65,7 @@ class ClaimRights : public GroupVolumes {
   Json groupMeta(const std::string& name = "db") {
     return (*cluster.find(Resource::kGroups, name))["metadata"];
   }
-  // Adopts a claim by its name alone, as an older operator did.
+  // Labels and owns a claim only because its name matches, as an older operator did.
   void takeByName(const std::string& claim, int ordinal, const std::string& group = "db") {
     const Json meta = groupMeta(group);
     patchClaim(claim, {{"labels",
@@ -118,7 +118,7 @@ TEST_F(ClaimRights, AStatefulSetThatIsScaledToZeroKeepsItsClaims) {
 }
 
 TEST_F(ClaimRights, PodsThatAStatefulSetLeftBehindAreAdoptedWithTheirClaims) {
-  cluster.on_write = nullptr;  // the checker only understands sharded names
+  cluster.on_write = nullptr;  // the invariant checker only understands sharded names
   runStatefulSet(3);
   const std::string uid = metaOf("data-db-1")["uid"];
   sets.remove("db", SimulatedStatefulSets::Cascade::kOrphan);
@@ -159,7 +159,7 @@ TEST_F(ClaimRights, AClaimThatAnyPodMountsWaitsUntilThatPodHasEnded) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The RBAC role of an older chart lacks this permission.
+// The RBAC role of an older chart does not allow reading StatefulSets.
 TEST_F(ClaimRights, WithoutTheRightToReadStatefulSetsOnlyNewClaimsAreUsed) {
   cluster.no_reads[Resource::kStatefulSets] =
       failedWith(base::Code::kForbidden, "statefulsets.apps is forbidden");
@@ -178,8 +178,8 @@ TEST_F(ClaimRights, WithoutTheRightToReadStatefulSetsOnlyNewClaimsAreUsed) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// This happens when a group is deleted with --cascade=orphan and created again, or is restored from
-// a backup.
+// Such claims exist when a group is deleted with --cascade=orphan and created again, or is restored
+// from a backup.
 TEST_F(ClaimRights, ClaimsOfAnEarlierGroupAreAdoptedWithTheirPods) {
   put(1, 3, deletesClaims());
   const std::string before = uidOf("db-0-1");
@@ -196,8 +196,8 @@ TEST_F(ClaimRights, ClaimsOfAnEarlierGroupAreAdoptedWithTheirPods) {
   EXPECT_THAT(claims(), IsEmpty());
 }
 
-// The claim has lost its labels, so its changes trigger no reconcile. Only the error causes a
-// retry.
+// The claim has lost its labels, so changes to it trigger no reconcile. The operator retries only
+// if the reconcile returns an error.
 TEST_F(ClaimRights, AClaimThatCannotBeReadFailsTheReconcile) {
   put(1, 3, deletesClaims());
   patchClaim("data-db-0-2", {{"labels", nullptr}});
@@ -232,7 +232,8 @@ TEST_F(ClaimRights, ClaimsThatWereAdoptedByNameAreReleased) {
   }
 }
 
-// The claims may belong to the group or to the StatefulSet: their data is kept, and both can start.
+// The claims could belong to either the group or the StatefulSet. The group gives up its ownership,
+// so that the data is kept and either workload can start.
 TEST_F(ClaimRights, ClaimsThatAnIdleStatefulSetWouldUseAreNotDeletedWithAHibernatedGroup) {
   put(1, 3, likeAStatefulSet());
   Json more = likeAStatefulSet();

@@ -1,5 +1,5 @@
-// Situations in which StatefulSets have failed, tried on groups. The list is that of upstream's
-// tests (pkg/controller/statefulset, test/e2e/apps/statefulset.go). Tested in other files:
+// Tests groups in situations in which StatefulSets have had bugs. The cases come from Kubernetes
+// (pkg/controller/statefulset, test/e2e/apps/statefulset.go). Other files cover these cases:
 //   a pod that Succeeded is replaced            GroupLife.EndedPodsAreReplaced
 //   a deleted pod below a partition             GroupRollout.PartitionsHoldMembersAtTheirRevision
 //   back to an older revision                   ChooseRevision.KeepsTheNewestAndBumpsAnOlderOne
@@ -9,7 +9,7 @@
 //   the API fails in the middle                 CrashTest
 //   an update that changes nothing              GroupRollout.ChangesThatConcernNoPodRestartNone
 //   long names                                  Names.FitWhereTheyAreUsed
-// Overlapping selectors do not exist, because groups select by their uid.
+// Selectors of groups cannot overlap, because each group selects pods by its own uid.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/group_harness.h"
@@ -112,7 +112,7 @@ TEST_F(CornerCases, APodWithoutItsLabelsIsFoundAgain) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The caches never show the last write to the pod.
+// The pod no longer matches the watch, so the caches never show the operator's last write to it.
 TEST_F(CornerCases, APodThatLosesItsLabelsRightAfterAWriteDelaysNothing) {
   put(spec(3));
   cluster.putGroup("db", spec(5));
@@ -193,7 +193,8 @@ TEST_F(CornerCases, WithParallelAllMembersAreCreatedAlthoughOneIsUnready) {
   EXPECT_THAT(pods(), SizeIs(7));
 }
 
-// After the restore, no object reaches the version of the last write for a long time.
+// A restore resets resourceVersions. For a long time, no object reaches the resourceVersion of the
+// operator's last write, so the operator must not wait for the caches to show it.
 TEST_F(CornerCases, GroupsAreReconciledAfterEtcdWasRestoredFromABackup) {
   put(1, 3);
   const SimulatedCluster::Objects backup = cluster.objects();
@@ -211,7 +212,8 @@ TEST_F(CornerCases, GroupsAreReconciledAfterEtcdWasRestoredFromABackup) {
   EXPECT_EQ(pod["spec"]["containers"][0]["image"], "example.test/db:5");
 }
 
-// A lasting failure must not delay the requeue that another step asks for.
+// Pod creation keeps failing, but the reconcile must still be requeued in time for the unready
+// member's memberReadyTimeoutSeconds.
 TEST_F(CornerCases, AFailureDoesNotDelayAnEarlierRequeue) {
   put(1, 5, {{"recovery", {{"memberReadyTimeoutSeconds", 20}}}});
   cluster.no_pods = statefulgroup::Answer();

@@ -1,5 +1,5 @@
-// Tests which members count towards the PodDisruptionBudget and the quorum while members leave,
-// including when agents fail to remove them.
+// Tests which members count towards the PodDisruptionBudget and the quorum during a scale-in,
+// including when the agents' leave hook fails.
 #include <gmock/gmock.h>
 
 #include <map>
@@ -23,7 +23,7 @@ using ::testing::StartsWith;
 
 class CountedMembers : public MemberHooksTest {
  protected:
-  // Makes `leave` fail on every agent that runs the first image.
+  // Makes the leave hook fail on every agent whose pod runs example.test/db:1.
   void lettingNobodyGo(HookAnswer::Kind how = HookAnswer::Kind::kFailed) {
     hooks.answer = [=, this](const HookRequest& request) -> HookAnswer {
       const Json& pod = *cluster.find(Resource::kPods, request.agent.meta.name.str());
@@ -31,7 +31,7 @@ class CountedMembers : public MemberHooksTest {
       return request.verb == HookVerb::kLeave && first ? HookAnswer{how, "no"} : HookAnswer{};
     };
   }
-  // Lets the timeout for agents expire several times.
+  // Lets the hook timeout of 300 seconds expire five times.
   void waitLong() {
     for (int i = 0; i < 5; ++i) {
       clock.advance(seconds(301));
@@ -55,7 +55,7 @@ TEST_F(CountedMembers, AMemberThatHasNotJoinedIsNoVoterForTheBudget) {
   EXPECT_EQ(minAvailable(), 2);
 }
 
-// The budget already requires every existing pod.
+// Two pods are gone, so the PodDisruptionBudget already requires all remaining pods.
 TEST_F(CountedMembers, AnInPlaceUpdateFixesAgentsThatDoNotRemoveAbsentMembers) {
   put(1, 7, members());
   lettingNobodyGo();
@@ -92,7 +92,7 @@ TEST_F(CountedMembers, AMemberWhoseRemovalWasRefusedStaysAfterScalingBackOut) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
-TEST_F(CountedMembers, AnUpdateFixesAgentsBesideADrainedAndALeavingMember) {
+TEST_F(CountedMembers, AnUpdateFixesAgentsWhileOneMemberIsDrainedAndAnotherIsLeaving) {
   put(1, 5, members());
   lettingNobodyGo();
   cluster.drain("db-0-4");
@@ -104,7 +104,7 @@ TEST_F(CountedMembers, AnUpdateFixesAgentsBesideADrainedAndALeavingMember) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
-TEST_F(CountedMembers, AMemberNeededForTheQuorumIsRecreatedBesideAnUnschedulableOne) {
+TEST_F(CountedMembers, AMemberNeededForTheQuorumIsRecreatedWhileAnotherIsUnschedulable) {
   put(1, 5, members());
   put(1, 5, members({{"runPolicy", "Hibernated"}}));
   unschedulable = {"db-0-1"};
@@ -138,7 +138,8 @@ TEST_F(CountedMembers, AbsentMembersCountTowardsTheQuorumEvenWithoutClaims) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
-// The update waits until the member has left. The member's removal must not wait for the update.
+// The agents refuse the update until the member has left, so the operator must keep calling the
+// leave hook while the update waits.
 TEST_F(CountedMembers, ALeavingMemberIsAskedAgainWhileAnUpdateIsRefused) {
   bool left = false;
   const Json more = hook(members(), "healthGates", "HTTP");
@@ -172,7 +173,7 @@ TEST_F(CountedMembers, AnUpdateFixesAgentsThatHaveRefusedForHours) {
 }
 
 // The pre-disruption hook of an update may take longer than the operator waits for leaving members.
-TEST_F(CountedMembers, ASlowUpdateCompletesBesideLeavingMembers) {
+TEST_F(CountedMembers, ASlowUpdateCompletesWhileMembersAreLeaving) {
   const Json more = hook(members(), "healthGates", "HTTP");
   put(1, 5, more);
   std::map<std::string, base::WallTime> asked;
@@ -230,8 +231,8 @@ TEST_F(CountedMembers, ARefusalForOneAbsentMemberDoesNotDelayTheOthers) {
               Not(StartsWith("leaving")));
 }
 
-// The budget stays until the last pod is deleted, because the user may end the hibernation before
-// that.
+// The group is hibernating. The user may end the hibernation before the last pod is deleted, so the
+// remaining pods still need their budget.
 TEST_F(CountedMembers, TheBudgetStaysUntilTheLastPodIsDeleted) {
   put(1, 3);
   cluster.putGroup("db", groupSpec(1, 3, {{"runPolicy", "Hibernated"}}));
@@ -241,7 +242,7 @@ TEST_F(CountedMembers, TheBudgetStaysUntilTheLastPodIsDeleted) {
   EXPECT_EQ(minAvailable(), 2);
 }
 
-TEST_F(CountedMembers, AnInPlaceUpdateFixesAgentsBesideAnUnavailableLeavingMember) {
+TEST_F(CountedMembers, AnInPlaceUpdateFixesAgentsWhileALeavingMemberIsUnavailable) {
   put(1, 5, members());
   lettingNobodyGo();
   unready = {"db-0-4"};
@@ -253,7 +254,8 @@ TEST_F(CountedMembers, AnInPlaceUpdateFixesAgentsBesideAnUnavailableLeavingMembe
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
-// Agents that move data before they leave may need the new number of replicas.
+// Agents that move data before a member leaves may need the new replica count, which they read from
+// a pod annotation.
 TEST_F(CountedMembers, MetadataIsUpdatedWhileAMemberLeaves) {
   put(1, 5, members());
   hooks.answer = [](const HookRequest& request) -> HookAnswer {

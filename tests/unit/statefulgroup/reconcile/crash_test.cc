@@ -1,6 +1,6 @@
-// Crashes the operator before each write of a scenario in turn. The restarted operator has lost its
-// in-memory state, and its caches may not show the last writes. The scenario must always end with
-// the same result, without violating an invariant.
+// Runs each scenario once per write, and crashes the operator just before that write. The restarted
+// operator has lost its in-memory state, and its caches may not show the last writes. Every run
+// must end with the same result, without violating an invariant.
 #include <gmock/gmock.h>
 
 #include <functional>
@@ -78,7 +78,8 @@ const std::vector<Story>& stories() {
   return kStories;
 }
 
-// The result that is compared: the pods, their revisions, and the status.
+// Returns the end state that the test compares: the pods with their revisions and container
+// statuses, the claims, and the Ready condition.
 std::string endOf(const GroupHarness& h) {
   std::string end;
   for (const std::string& pod : h.pods()) {
@@ -111,7 +112,7 @@ TEST_P(CrashTest, ACrashBeforeAnyWriteDoesNotChangeTheResult) {
       } catch (const OperatorCrash&) {
         died = true;
       }
-      // The kubelet has not acted yet when the next operator starts.
+      // After a crash, skip the kubelet, so that the next operator starts before it has acted.
       if (!died) h.kubelet();
     }
     ASSERT_TRUE(died) << story.name << ", write " << dies;
@@ -120,13 +121,13 @@ TEST_P(CrashTest, ACrashBeforeAnyWriteDoesNotChangeTheResult) {
     h.settle();
     EXPECT_EQ(endOf(h), endOf(undisturbed)) << story.name << ", write " << dies;
     EXPECT_THAT(h.checker.violations(), ::testing::IsEmpty()) << story.name << ", write " << dies;
-    // A crash causes no second disruption.
+    // A crash must not cause any additional pod deletion or eviction.
     EXPECT_EQ(h.takeRemovals().size(), removals) << story.name << ", write " << dies;
     if (HasFailure()) break;
   }
 }
 
-// The operator works on caches that show an earlier state.
+// Tests an operator whose caches show an earlier state of the cluster.
 class StaleCaches : public GroupTest {
  protected:
   // Restarts the operator and reconciles with caches that show `group` as being deleted. All other

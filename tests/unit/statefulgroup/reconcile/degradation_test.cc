@@ -28,8 +28,8 @@ class GroupDegradation : public GroupTest {
     unready.insert(pod);
     cluster.setReady(pod, false);
   }
-  // Lets `time` pass, and reconciles only when the operator has asked for a requeue. Returns the
-  // value of Degraded after each reconcile.
+  // Advances the clock by `time`. Reconciles at the start, and then only at the requeue times that
+  // the operator returns. Returns the Degraded condition after each reconcile.
   std::vector<std::string> lookOnFor(base::Duration time) {
     std::vector<std::string> said;
     const base::SteadyTime end = clock.now() + time;
@@ -120,8 +120,8 @@ TEST_F(GroupDegradation, ADrainedMemberHasTheDeadlineOfAnUpdate) {
   EXPECT_EQ(condition("Degraded"), "True/AtQuorumFloor");
 }
 
-// A new leading operator has no in-memory state, so it reads the times from the status.
-TEST_F(GroupDegradation, NewPodsAndNewLeadersDoNotExtendTheGracePeriod) {
+// A restarted operator has no in-memory state, so it reads the times from the status.
+TEST_F(GroupDegradation, NewPodsAndOperatorRestartsDoNotExtendTheGracePeriod) {
   const Json more = {{"recovery", {{"memberReadyTimeoutSeconds", 50}}}};
   longSince(more);
   takeRemovals();

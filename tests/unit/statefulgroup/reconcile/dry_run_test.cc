@@ -7,7 +7,7 @@
 namespace stowage::statefulgroup {
 namespace {
 
-// The messages have the format of k8s.io/apiserver 1.36, resourcequota/controller.go.
+// The quota errors have the format of k8s.io/apiserver 1.36, resourcequota/controller.go.
 TEST(DryRun, ANewPodFitsTheQuotaIfTheOldPodFreesEnough) {
   kubeapi::Decoder<kubeapi::Pod> decoder;
   const auto old = decoder.object(R"({"metadata": {"name": "db-0-1"}, "spec": {
@@ -31,7 +31,7 @@ TEST(DryRun, ANewPodFitsTheQuotaIfTheOldPodFreesEnough) {
   EXPECT_FALSE(
       fits("requested: limits.memory=3Gi,pods=1, used: limits.memory=6Gi,pods=4, "
            "limited: limits.memory=7Gi,pods=3"));
-  // A message that cannot be read does not delay the update.
+  // An error message that cannot be parsed counts as fitting, so it does not delay the update.
   EXPECT_TRUE(fits("asked for: pods=1"));
   EXPECT_TRUE(fits("requested: pods, used: pods=3, limited: pods=3"));
 }

@@ -1,5 +1,5 @@
-// ElectedGroupTest: a shard of three members with role probes, a switchover hook and health gates.
-// db-0-0 leads in term 1.
+// ElectedGroupTest provides a shard of three members with role probes, a switchover hook and health
+// gates. db-0-0 is the leader in term 1.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -21,7 +21,7 @@ class ElectedGroupTest : public MemberHooksTest {
     more["roleProbe"] = {{"source", "HTTP"}, {"http", {{"port", 7000}}}};
     return hook(hook(std::move(more), "switchover", "HTTP"), "healthGates", "HTTP");
   }
-  // Runs the operator and the cluster's controllers for that many seconds.
+  // Runs the operator and the cluster's controllers for `seconds` of simulated time.
   void runFor(int seconds) {
     for (int second = 0; second < seconds; ++second) {
       pass();

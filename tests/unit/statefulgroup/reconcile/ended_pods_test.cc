@@ -90,7 +90,7 @@ TEST_F(EndedPods, ARolloutHaltsWithAStatusOfAnEarlierVersion) {
   EXPECT_EQ(condition("Progressing"), "False/ProgressDeadlineExceeded");
 }
 
-// This reproduces kubernetes#89067.
+// Without a backoff, the operator would recreate the pod in a tight loop (kubernetes#89067).
 TEST_F(EndedPods, APodThatItsNodeRefusesIsRecreatedWithBackoff) {
   put(1, 3);
   cluster.end("db-0-1", "Failed");

@@ -1,4 +1,4 @@
-// Events and counters of a group. Each event is recorded once.
+// Tests the events and counters of a group. Each event must be recorded only once.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -20,7 +20,7 @@ using ::testing::Not;
 
 class GroupEventsAndMetrics : public GroupTest {
  protected:
-  // How many events of that reason there are.
+  // Returns the number of events with this reason.
   std::size_t count(const std::string& reason) {
     return static_cast<std::size_t>(
         std::count_if(events.lines.begin(), events.lines.end(), [&](const std::string& line) {
@@ -85,7 +85,7 @@ TEST_F(GroupEventsAndMetrics, AStuckRolloutHasOneEvent) {
   put(2, 3);
   bad_images.insert("example.test/db:bad");
   put(2, 3, withImage("example.test/db:bad"));
-  // The reconcile that waits for the member is requeued at the deadline.
+  // While it waits for the new pod, the reconcile requests a requeue at the progress deadline.
   const controlloop::ReconcileResult waiting = pass();
   EXPECT_EQ(waiting.kind, controlloop::ReconcileResult::Kind::kRequeueAfter);
   EXPECT_LE(waiting.requeue_after, std::chrono::seconds(601));
@@ -110,7 +110,7 @@ TEST_F(GroupEventsAndMetrics, AMemberThatFailsLongAfterItsUpdateDoesNotHaltTheRo
   settle();
   EXPECT_EQ(count("RolloutStuck"), 0U);
   EXPECT_THAT(condition("Progressing"), HasSubstr("True/"));
-  // Nor does such a failure halt an unfinished rollout before the deadline.
+  // During an unfinished rollout, such a failure causes a rollback only after the deadline.
   more["template"] = withImage("example.test/db:3")["template"];
   unready.clear();
   settle();
@@ -169,6 +169,8 @@ TEST_F(GroupEventsAndMetrics, AnEvictionThatTheBudgetRefusesHasAnEvent) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
+// HookStates remembers pending hook calls, which it calls questions. begin(), late() and end()
+// return true if the operator should record an event.
 TEST(HookStatesTest, RecordsEachEventOnceAndForgetsAnsweredQuestions) {
   HookStates talks;
   EXPECT_TRUE(talks.begin("a"));

@@ -1,4 +1,4 @@
-// Fields of the spec that no other file tests.
+// Tests the fields of the spec that no other file covers.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/group_harness.h"
@@ -27,8 +27,8 @@ class GroupFields : public GroupTest {
   }
 };
 
-// With recovery.nodeLoss, an unreachable node may still be running its pods, but a fenced node is
-// not.
+// An unreachable node may still be running its pods. A fenced node is known to be shut down, so
+// recovery.nodeLoss allows deleting its pods.
 TEST_F(GroupFields, APodIsDeletedAfterTheGracePeriodIfItsNodeIsFencedButNotIfUnreachable) {
   const Json spec = {
       {"recovery", {{"nodeLoss", "ReplaceWhenFenced"}, {"nodeLossGraceSeconds", 60}}}};
@@ -52,7 +52,8 @@ TEST_F(GroupFields, APodIsDeletedAfterTheGracePeriodIfItsNodeIsFencedButNotIfUnr
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The pod garbage collector needs a minute. The member must not count as available until then.
+// The pod garbage collector takes a minute to remove the pod. The member must not count as
+// available in the meantime.
 TEST_F(GroupFields, AMemberOnADeletedNodeIsUnavailable) {
   put(1, 3);
   takeRemovals();
@@ -153,7 +154,7 @@ TEST_F(GroupFields, MinHealthyAndMinAvailableRaiseTheMinimum) {
     Json next = withImage("example.test/db:2");
     next.update(spec);
     put(1, 5, next);
-    // The unready member gets its new pod first; the shard can spare no other member until then.
+    // The unready member is updated first. No other member may be disrupted until it is ready.
     EXPECT_THAT(takeRemovals(), ElementsAre("db-0-4"));
     unready.clear();
     settle();

@@ -1,5 +1,6 @@
-// Tests how the status tracks an operation on a member while no pod carries its annotation, how
-// long operations take, and how long shards stay at their minimum meanwhile.
+// Tests status.shards[].inFlight, which tracks an operation on a member even while the member has
+// no pod to carry the operation annotation. Also tests the metrics for how long operations take,
+// and how long shards are at or below their minimum of available members.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/group_harness.h"
@@ -130,6 +131,8 @@ class GroupMinAvailableTimes : public GroupFlights {
   MinAvailableTimes::Seconds times() { return minAvailableTimes().at("ns/db"); }
 };
 
+// times() returns four counts of seconds: at the minimum (voluntary, involuntary), and below the
+// minimum (voluntary, involuntary). Voluntary means that the operator caused the unavailability.
 TEST_F(GroupMinAvailableTimes, AnUpdateCountsAsVoluntaryTimeAtTheMinimumAndNeverBelowIt) {
   put(1, 3);
   cluster.putGroup("db", groupSpec(1, 3, withImage("example.test/db:2")));
@@ -166,7 +169,8 @@ TEST_F(GroupMinAvailableTimes, FailuresAreInvoluntary) {
   EXPECT_TRUE(minAvailableTimes().empty());
 }
 
-// The shard could spare the member that was being updated.
+// The update alone kept the shard at its minimum, so the time below the minimum is due to the
+// failure.
 TEST_F(GroupMinAvailableTimes, AFailureDuringAnUpdateIsInvoluntary) {
   put(1, 3);
   unschedulable_images = {"example.test/db:2"};
@@ -179,8 +183,8 @@ TEST_F(GroupMinAvailableTimes, AFailureDuringAnUpdateIsInvoluntary) {
   EXPECT_THAT(times(), ElementsAre(20, 0, 0, 30));
 }
 
-// The minimum for five members applies until the removed ones have left. The resize of the
-// remaining member must not count as the cause of the shortage.
+// The minimum for five members applies until the scaled-in members have left. The shard is below it
+// because its pods are unready, so the resize of the remaining member must not count as the cause.
 TEST_F(GroupMinAvailableTimes, AnUnavailableLeavingMemberCountsUntilItHasLeft) {
   const auto spec = [](int replicas, const char* cpu) {
     Json all =
@@ -221,8 +225,8 @@ TEST_F(GroupMinAvailableTimes, AMinimumThatIsRaisedDuringAnUpdateIsInvoluntary) 
   EXPECT_GE(times()[MinAvailableTimes::kBelowInvoluntary], 7);
 }
 
-// Another client deletes a pod that is being updated in place, and pods that were never asked to
-// leave.
+// Another client deletes a pod that is being updated in place, and three scaled-in pods that the
+// operator has not begun to remove.
 TEST_F(GroupMinAvailableTimes, ADeletionByAnotherClientIsInvoluntary) {
   const auto spec = [](int replicas, const char* image) {
     Json more = withImage(image, "InPlaceOnly");

@@ -1,5 +1,5 @@
-// Checks the statements of docs/guides/gitops.md. The health script from that page runs in Lua 5.1,
-// the language of Argo CD's interpreter, on groups that the operator has reconciled.
+// Checks the statements of docs/guides/gitops.md. The tests run that page's Argo CD health script
+// on groups that the operator has reconciled. They use Lua 5.1, as Argo CD does.
 #include <gmock/gmock.h>
 
 #include <fstream>

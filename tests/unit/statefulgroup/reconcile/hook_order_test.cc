@@ -1,5 +1,5 @@
-// Edits that are reverted, and drains that begin, while a long hook of stowage-agent is running.
-// Each test runs with the current agent and with that of version 0.4.0.
+// Tests spec edits that are reverted, and drains that begin, while stowage-agent is running a long
+// hook. Each test runs with the current agent and with the agent of version 0.4.0.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/end_state.h"
@@ -35,7 +35,8 @@ class HookOrdering : public ::testing::TestWithParam<bool>, protected GroupWithA
   void take(HookVerb verb, int seconds, bool succeeds = true) {
     outcomes_[verb] = {std::chrono::seconds(seconds), succeeds};
   }
-  // The hook starts in the leader, db-1-0.
+  // Scales the group in to one shard. This starts a removeShard hook that runs for `seconds` in
+  // db-1-0, the leader of the removed shard.
   void beginRemoval(int seconds) {
     take(HookVerb::kRemoveShard, seconds);
     change("shards", 1);
@@ -56,7 +57,7 @@ class HookOrdering : public ::testing::TestWithParam<bool>, protected GroupWithA
   std::map<HookVerb, SimulatedAgents::Outcome> outcomes_;
 };
 
-TEST_P(HookOrdering, MembersJoinAgainOnlyAfterTheRemovalHasEndedAlsoWithANewOperator) {
+TEST_P(HookOrdering, MembersRejoinOnlyAfterRemoveShardEndsEvenIfTheOperatorRestarts) {
   beginRemoval(100);
   restart();
   change("shards", 2, 60);
@@ -181,7 +182,7 @@ TEST_P(HookOrdering, AFollowerThatRestartsDuringARemovalCanTakeOverFromADrainedL
   hanging = {"db-1-0"};
   EXPECT_NE(drain("db-1-0", GetParam() ? 320 : 5), "not evicted");
   runFor(5);
-  // An agent of version 0.4.0 cannot hand over before the hook has ended.
+  // An agent of version 0.4.0 cannot switch over while the removeShard hook is running.
   EXPECT_EQ(roleOf("db-1-1"), GetParam() ? "follower" : "leader");
 }
 

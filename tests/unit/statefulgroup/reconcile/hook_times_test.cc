@@ -17,7 +17,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-// The failure policy applies to the hooks both before and after a disruption.
+// healthGates.failurePolicy also applies to the post-restart hook, which times out here.
 TEST_F(MemberHooksTest, ALateMemberBlocksTheRolloutUnlessThePolicyIsProceed) {
   put(1, 3, hook({}, "healthGates", "HTTP"));
   takeRemovals();
@@ -66,7 +66,7 @@ TEST_F(MemberHooksTest, EachHookHasATimeoutOfItsOwn) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1"));
 }
 
-TEST_F(MemberHooksTest, AReconcileWaitsForOneHangingAgentAndTheNextForAnother) {
+TEST_F(MemberHooksTest, EachReconcileWaitsForAtMostOneHangingAgent) {
   Json more = hook({}, "healthGates", "HTTP");
   put(4, 3, more);
   takeRemovals();
@@ -130,7 +130,7 @@ TEST_F(MemberHooksTest, AMemberThatHasJoinedAndCaughtUpIsNotAskedAgain) {
                                        "post-restart db-0-4"));
 }
 
-// After the restart of its containers the member has to catch up again.
+// After its containers restart, the member has to catch up again.
 TEST_F(MemberHooksTest, AMemberWhoseContainersWereRestartedIsAskedAgain) {
   put(1, 3, hook({}, "healthGates", "HTTP"));
   std::map<std::string, int> asked_after_start;

@@ -1,4 +1,4 @@
-// MemberHooksTest: a group with hooks. The test scripts the answers of the agents.
+// MemberHooksTest runs a group with hooks. Each test scripts the answers of the agents.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -11,14 +11,15 @@
 
 namespace stowage::testing {
 
-// Enables the hook of that field, by HTTP or by annotation.
+// Returns `more` with the hooks of the spec field `field` enabled. `mode` is "HTTP" or
+// "PodAnnotation".
 inline Json hook(Json more, const char* field, const char* mode) {
   more[field]["mode"] = mode;
   if (std::string(mode) == "HTTP") more[field]["http"] = {{"port", 7000}};
   return more;
 }
 
-// Returns true for the post-restart request of a member that runs the second image.
+// Returns true for the post-restart request of a member that runs example.test/db:2.
 inline bool isAfterUpdate(const statefulgroup::HookRequest& request) {
   return request.verb == statefulgroup::HookVerb::kPostRestart &&
          request.subject.containers.front().image == "example.test/db:2";

@@ -1,5 +1,6 @@
-// The hooks around disruptions: switchover, leave, join, and health gates, by HTTP (the test
-// scripts the agents) and by annotation.
+// Tests the switchover, leave, join and health gate hooks, which the operator calls around
+// disruptions. It calls them over HTTP, where the test scripts the answers, or through pod
+// annotations.
 #include <gmock/gmock.h>
 
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"
@@ -52,8 +53,8 @@ TEST_F(MemberHooksTest, ALeaderSwitchesOverBeforeARequestedReplacement) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The agent of a leader may be broken, so that its role is unknown.
-TEST_F(MemberHooksTest, AMemberThatMayLeadIsNotDisrupted) {
+// The leader's role is unknown here, as it would be if its agent were broken.
+TEST_F(MemberHooksTest, AMemberWhoseRoleIsUnknownIsNotDisruptedUntilAnotherIsLeader) {
   form(hook({}, "switchover", "HTTP"));
   cluster.setRole("db-0-1", "");
   put(1, 3, hook(withImage("example.test/db:2"), "switchover", "HTTP"));
@@ -152,7 +153,7 @@ TEST_F(MemberHooksTest, APeerRemovesAnUnavailableMember) {
   EXPECT_THAT(pods(), ::testing::SizeIs(3));
 }
 
-// The budget of four members allows no eviction while one is unavailable.
+// With four members, the budget allows no eviction while one member is unavailable.
 TEST_F(MemberHooksTest, AnUnavailableMemberLeavesBeforeOneThatHasBegunToLeave) {
   const Json more = hook({{"consensus", {{"memberParity", "Any"}}}}, "membership", "HTTP");
   put(1, 4, more);

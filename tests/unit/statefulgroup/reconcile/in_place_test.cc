@@ -1,5 +1,6 @@
-// Tests in-place updates, and checks every write against the invariants. An in-place restart is a
-// disruption, and a resize is not. Neither is complete until the kubelet has applied it.
+// Tests in-place updates, and checks every write against the invariants. Restarting a container
+// counts as a disruption, but resizing it does not. Neither change is complete until the kubelet
+// has applied it.
 #include <gmock/gmock.h>
 
 #include <set>
@@ -84,7 +85,7 @@ TEST_F(GroupInPlace, NoOtherMemberIsUpdatedBeforeTheNodeHasRestartedTheContainer
   EXPECT_EQ(status()["shards"][0]["inFlight"]["operation"], "InPlace");
   EXPECT_EQ(condition("Ready"), "False/Progressing");
   EXPECT_THAT(reason(), HasSubstr("db-0-2: container main has not been restarted yet"));
-  // The raised budget allows no drain meanwhile.
+  // The operator has raised minAvailable, so no drain can evict a member in the meantime.
   EXPECT_EQ(minAvailable(), 3);
   cluster.drain("db-0-0");
   EXPECT_FALSE(cluster.isTerminating("db-0-0"));
@@ -129,7 +130,8 @@ TEST_F(GroupInPlace, ARestartWaitsForAnEarlierDrain) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// A restart does not go through the Eviction API, and the caches may be stale.
+// A container restart does not go through the Eviction API, so no budget protects the shard. The
+// caches may be stale, so the operator reads the other pods from the API server.
 TEST_F(GroupInPlace, TheOtherMembersAreReadLiveBeforeARestart) {
   put(1, 3);
   cluster.putGroup("db", groupSpec(1, 3, inPlace("example.test/db:2")));
@@ -145,7 +147,7 @@ TEST_F(GroupInPlace, TheOtherMembersAreReadLiveBeforeARestart) {
   EXPECT_THAT(takeChanges(), ElementsAre("db-0-2"));
 }
 
-// Other members can fail while agents take their time.
+// Another member can fail while the operator waits for a hook.
 TEST_F(GroupInPlace, AMemberThatFailsWhileAgentsAreAskedStopsTheRestart) {
   const Json gates = {{"mode", "HTTP"}, {"http", {{"port", 7000}}}};
   put(1, 3, {{"healthGates", gates}});
@@ -204,7 +206,8 @@ TEST_F(GroupInPlace, HooksAreCalledAroundARestart) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// Otherwise an agent that deduplicates requests by their ID would report success at once.
+// If two restarts had the same ID, an agent that deduplicates requests would report success for the
+// second one at once.
 TEST_F(GroupInPlace, EachRestartHasAnOperationIdOfItsOwn) {
   const auto hooked = [](const char* image) {
     Json more = inPlace(image);
@@ -243,7 +246,7 @@ TEST_F(GroupInPlace, ABadImageHaltsTheRolloutAndAFixedOneContinuesIt) {
     EXPECT_EQ(condition("Progressing"), "False/ProgressDeadlineExceeded");
     put(1, 3, inPlace("example.test/db:1", policy));
     EXPECT_EQ(condition("Ready"), "True/AllReady") << policy;
-    // With InPlaceOnly an unavailable member gets no new pod either.
+    // With InPlaceOnly, the operator does not recreate the pod even while it is unavailable.
     EXPECT_EQ(uidOf("db-0-2") == uid, std::string(policy) == "InPlaceOnly");
   }
 }
@@ -363,8 +366,8 @@ TEST_F(GroupInPlace, AnotherChangeDuringARestartRestartsNoOtherMember) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The node has not seen the change yet: it restarts no container, and the operator does not wait
-// for one.
+// The change is reverted before the kubelet has seen it. No container restarts, so the operator
+// must not wait for a restart.
 TEST_F(GroupInPlace, AChangeThatIsWithdrawnAtOnceIsComplete) {
   put(1, 3);
   unready = {"db-0-2"};
@@ -381,9 +384,9 @@ TEST_F(GroupInPlace, AChangeThatIsWithdrawnAtOnceIsComplete) {
   EXPECT_EQ(pod("db-0-2")["status"]["containerStatuses"][0]["restartCount"], 0);
 }
 
-// The operator crashed after it had recorded the next change on the pod, and a user reverted that
-// change. The same annotation lists the containers that have yet to restart for the previous
-// change.
+// The operator recorded a second change in the pod's operation annotation and crashed. A user then
+// reverted that change. The annotation must be kept, because it also lists the containers that have
+// yet to restart for the first change.
 TEST_F(GroupInPlace, APendingRestartIsRememberedWhenALaterChangeIsWithdrawn) {
   put(1, 5);
   cluster.putGroup("db", groupSpec(1, 5, inPlace("example.test/db:2")));
@@ -403,7 +406,7 @@ TEST_F(GroupInPlace, APendingRestartIsRememberedWhenALaterChangeIsWithdrawn) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// Otherwise two members would be unavailable at once.
+// Removing another member first would make two members unavailable at once.
 TEST_F(GroupInPlace, AMemberThatRestartsLeavesBeforeTheOthers) {
   put(1, 5);
   for (const std::string& name : pods())
@@ -429,8 +432,8 @@ TEST_F(GroupInPlace, NoMoreShardsThanAllowedAreUpdatedAtOnce) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// Once the node has the resources, it restarts the containers. No other member may be restarting at
-// that time.
+// The resize is deferred, and the kubelet restarts the containers as soon as the node has the
+// resources. No other member may be restarting at that time.
 TEST_F(GroupInPlace, ADelayedRestartIsRememberedWhenTheRolloutHalts) {
   put(1, 3, withCpu(1, true, "InPlaceOnly"));
   deferred = {"db-0-0", "db-0-1", "db-0-2"};

@@ -24,7 +24,7 @@ class IndependentMembers : public GroupVolumes {
     return found == nullptr ? "" : (*found)["spec"]["containers"][0]["image"].get<std::string>();
   }
   // Checks that a member that stays unready is replaced while admission rejects the pods of two new
-  // members. Their claims must not make those members count.
+  // members. The new members must not block that replacement, even if their claims already exist.
   void expectWhoHangsIsReplacedBesideRefusedOnes(const Json& more) {
     put(1, 3, more);
     cluster.admission = [](const Json& pod) {
@@ -78,7 +78,7 @@ TEST_F(IndependentMembers, AnUpdateFixesMembersWhileAPodCannotBeCreated) {
   EXPECT_TRUE(cluster.isReady("db-0-2")) << reason();
 }
 
-// The order of startup.policy applies to new members and after a hibernation only.
+// OrderedReady applies only to new members and to a group that wakes from hibernation.
 TEST_F(IndependentMembers, WithOrderedReadyAnUnavailableMemberDoesNotDelayRecreatedOnes) {
   const Json in_order = {{"startup", {{"policy", "OrderedReady"}}}};
   put(1, 3, in_order);
@@ -206,7 +206,7 @@ TEST_F(IndependentMembers, AWebhookWithoutDryRunSupportDoesNotRejectTheTemplate)
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The reconcile must end so that other groups can be reconciled.
+// The reconcile must end so that the worker can reconcile other groups.
 TEST_F(IndependentMembers, AReconcileEndsInTimeAlthoughAllCreationsAreRefused) {
   cluster.no_pods = statefulgroup::Answer();
   cluster.no_pods->code = base::Code::kForbidden;
@@ -272,7 +272,7 @@ TEST_F(IndependentMembers, ASlowMemberKeepsItsPodWhileNoPodCanBeCreated) {
 TEST_F(IndependentMembers, WithOrderedReadyALostQuorumIsRestored) {
   put(1, 3, {{"startup", {{"policy", "OrderedReady"}}}});
   clock.advance(minutes(5));
-  unready = {"db-0-0"};  // one of three is no quorum
+  unready = {"db-0-0"};  // it cannot be ready without a quorum
   cluster.setReady("db-0-0", false);
   cluster.end("db-0-1", "Failed");
   cluster.end("db-0-2", "Failed");
@@ -284,7 +284,7 @@ TEST_F(IndependentMembers, AHangingMemberIsReplacedWhileOtherCreationsAreRefused
   expectWhoHangsIsReplacedBesideRefusedOnes({{"recovery", {{"memberReadyTimeoutSeconds", 300}}}});
 }
 
-TEST_F(IndependentMembers, AHangingMemberIsReplacedWhileOtherPodsAreRefusedAfterTheirClaims) {
+TEST_F(IndependentMembers, AHangingMemberIsReplacedWhileNewMembersHaveClaimsButNoPods) {
   expectWhoHangsIsReplacedBesideRefusedOnes(
       withClaims({{"recovery", {{"memberReadyTimeoutSeconds", 300}}}}));
 }

@@ -1,4 +1,4 @@
-// Rare sequences in which a shard must keep its quorum.
+// Tests rare sequences of events during which a shard must keep its quorum.
 #include <gmock/gmock.h>
 
 #include <set>
@@ -33,7 +33,7 @@ TEST_F(KeptQuorum, ABrieflyUnreadyMemberIsNotReplacedDuringAStuckUpdate) {
   cluster.setReady("db-0-1", true);
   settle();
   EXPECT_THAT(takeRemovals(), IsEmpty());
-  // A restart of the node may take a few minutes.
+  // The member also keeps its pod for three minutes, because a node reboot may take that long.
   unready = {"db-0-1"};
   settle();
   clock.advance(minutes(3));
@@ -110,7 +110,8 @@ TEST_F(KeptQuorum, AMemberRecreatedAtItsOldRevisionKeepsItWhenTheStuckOneIsRecre
   EXPECT_EQ(condition("Available"), "True/QuorumHeld");
 }
 
-// The application may not support a downgrade.
+// The spec no longer names the canary's revision. The member still keeps that revision, because the
+// application may not support a downgrade.
 TEST_F(KeptQuorum, AMemberAtAWithdrawnRevisionIsRecreatedAtThatRevision) {
   put(1, 3);
   Json canary = withImage("example.test/db:2");
@@ -126,7 +127,7 @@ TEST_F(KeptQuorum, AMemberAtAWithdrawnRevisionIsRecreatedAtThatRevision) {
   EXPECT_EQ(revisionOf("db-0-2"), at);
 }
 
-// The spec asks for a third revision, which the API server cannot check now.
+// The spec has moved on from the canary's revision to a third one, whose dry run currently fails.
 TEST_F(KeptQuorum, AWithdrawnRevisionIsNotRolledOut) {
   put(1, 3);
   Json canary = withImage("example.test/db:2");
@@ -155,7 +156,8 @@ TEST_F(KeptQuorum, TheNextShardWaitsUntilAMemberHasCaughtUp) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2"));
 }
 
-// The leaving member may have data to hand over that its peers do not know about.
+// The operator could ask a peer to remove the member. But the member may still be handing over data
+// that its peers do not know about.
 TEST_F(KeptQuorum, NoPeerIsAskedWhileTheLeavingMemberReportsProgress) {
   const Json more = hook(members(), "healthGates", "HTTP");
   put(1, 5, more);
@@ -220,8 +222,8 @@ TEST_F(KeptQuorum, ARemovedShardThatIsAddedBackKeepsItsVolumes) {
   }
 }
 
-// The two absent members still belong to the consensus. A shard of five can lose only two, so no
-// other member may be removed.
+// Two members have lost their volumes and have no pods, but still belong to the consensus. A shard
+// of five can lose only two, so no other member may be removed.
 TEST_F(KeptQuorum, AbsentWantedMembersCountForTheBudget) {
   put(1, 5, members());
   for (const char* pod : {"db-0-0", "db-0-1"}) {

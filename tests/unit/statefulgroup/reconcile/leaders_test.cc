@@ -1,5 +1,5 @@
-// Tests roles of cardinality One: which pod gets the label, when a leader may be disrupted, and how
-// the role moves when the leader's node is drained.
+// Tests roles that only one member of a shard can have (cardinality One): which pod gets the role
+// label, when a leader may be disrupted, and how the role moves when the leader's node is drained.
 #include <gmock/gmock.h>
 
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"
@@ -136,7 +136,7 @@ TEST_F(ShardLeaders, ASwitchoverKeepsTheGroupAvailableUntilItsTimeout) {
   EXPECT_EQ(condition("Available"), "False/NoLeader");
 }
 
-// Writing the status would delay the label of the new leader.
+// Writing the status during the switchover would delay labelling the new leader's pod.
 TEST_F(ShardLeaders, TheStatusUpdateIsBrieflyDelayedBetweenTwoLeaders) {
   cordon("db-0-0");
   react();
@@ -181,6 +181,7 @@ TEST_F(ShardLeaders, AReadyLeaderKeepsItsLabelWhileNoAgentCanBeReached) {
   EXPECT_THAT(labelled(), IsEmpty());
 }
 
+// While no agent is reachable (kCutOff), the last known leader keeps its role label.
 TEST_F(ShardLeaders, AKeptLabelMovesToTheFirstMemberThatReportsTheRole) {
   for (const std::string& pod : pods()) cluster.mark(pod, kCutOff, true);
   react();

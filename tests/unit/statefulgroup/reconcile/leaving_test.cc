@@ -1,5 +1,5 @@
-// Members whose pods were deleted before they left the consensus of their shard, and members that
-// cannot join it.
+// Tests members whose pods were deleted before they left the consensus of their shard, and members
+// that cannot join it.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/simulated_objects.h"
@@ -97,9 +97,9 @@ TEST_F(LeavingMembers, DisablingMembershipHooksUnblocksAGroupWithLeavingMembers)
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The operator crashed after it had annotated the claim, and before it recorded that the member is
-// leaving.
-TEST_F(LeavingMembers, AMemberThatStaysKeepsItsVolume) {
+// The operator crashed after it had marked the claim as leaving, but before it recorded on the pod
+// that the member is leaving. The spec still includes the member, so the mark must be removed.
+TEST_F(LeavingMembers, ALeavingMarkIsRemovedFromTheClaimOfAMemberThatTheSpecKeeps) {
   put(1, 5, members());
   asAnotherClient([&] {
     cluster.patch(
@@ -113,7 +113,8 @@ TEST_F(LeavingMembers, AMemberThatStaysKeepsItsVolume) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The member was unavailable and next to leave, and became available before it was removed.
+// db-0-1 has a leftover ScaleIn annotation. It was chosen to leave first because it was
+// unavailable, but it recovered before it was removed.
 TEST_F(LeavingMembers, AnObsoleteOperationDelaysNoOtherMember) {
   put(1, 3);
   asAnotherClient([&] {
@@ -127,7 +128,8 @@ TEST_F(LeavingMembers, AnObsoleteOperationDelaysNoOtherMember) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// One voter of three is not a quorum, so the other members are recreated in order to leave.
+// One voter of three is not a quorum and cannot remove the other two. The operator therefore
+// recreates their pods so that they can leave.
 TEST_F(LeavingMembers, AMemberNeededForTheQuorumIsRecreatedToLeave) {
   const Json one = members({{"disruption", {{"singleReplica", "Allow"}}}});
   put(1, 3, members());
@@ -179,7 +181,8 @@ TEST_F(LeavingMembers, HooksCanBeEnabledTogetherWithTheirAgents) {
   EXPECT_THAT(hooks.asked, Contains("join db-0-0"));
 }
 
-// The minimum of six voters is five. Two members are unavailable, and these are the ones to remove.
+// Five of the six voters must be available. Two are unavailable, but the scale-in removes exactly
+// those two.
 TEST_F(LeavingMembers, UnavailableMembersLeaveAlthoughTheShardIsBelowItsMinimum) {
   const Json more = {{"consensus", {{"type", "PrimaryReplica"}, {"memberParity", "Any"}}}};
   put(1, 6, hook(more, "membership", "HTTP"));

@@ -58,8 +58,8 @@ TEST_F(GroupLife, AReconcileWaitsUntilTheCachesShowThePreviousWrites) {
   EXPECT_EQ(requests, 0);
   cluster.on_arrival = nullptr;
   settle();
-  // This pod is deleted at once, so the caches never show it. After a while, the operator reads it
-  // from the API server.
+  // The new pod is deleted at once, so the caches never show it. After a while, the operator stops
+  // waiting and reads from the API server.
   cluster.putGroup("db", groupSpec(1, 7));
   pass();
   asAnotherClient([&] { cluster.remove({Resource::kPods, "ns", "db-0-6"}, {}); });
@@ -219,7 +219,7 @@ TEST_F(GroupLife, HibernationStopsAllPodsAndKeepsTheClaims) {
   EXPECT_THAT(events.lines, Not(Contains(HasSubstr("QuorumLost"))));
 }
 
-TEST_F(GroupLife, PortsThatTheSpecDropsLeaveTheHeadlessService) {
+TEST_F(GroupLife, PortsRemovedFromTheSpecAreRemovedFromTheHeadlessService) {
   put(1, 3, {{"services", {{"ports", {{{"name", "sql"}, {"port", 5432}}}}}}});
   const auto spec = [&] { return (*cluster.find(Resource::kServices, "db-0-peers"))["spec"]; };
   EXPECT_EQ(spec()["ports"][0]["port"], 5432);
@@ -267,7 +267,7 @@ TEST_F(GroupLife, ABudgetOfTheSameNameWithoutAnOwnerIsReported) {
               HasSubstr("PodDisruptionBudget db-0 already exists and has no owner"));
 }
 
-// The caches do not show the deletion yet.
+// The group has been deleted, but the caches still show it without a deletionTimestamp.
 TEST_F(GroupLife, AGroupThatIsBeingDeletedAdoptsNothing) {
   put(1, 3);
   cluster.orphanAll("db");
@@ -393,8 +393,8 @@ TEST_F(GroupLife, APodOfAnotherOwnerDelaysOnlyTheMemberOfItsName) {
   EXPECT_THAT(reason(), HasSubstr("has no owner"));
 }
 
-// Otherwise the budget would count the new pod as evicted for two minutes, and no other pod could
-// be evicted during that time.
+// If the pod were recreated first, the PodDisruptionBudget would count the new pod as evicted for
+// two minutes. No other pod could be evicted during that time.
 TEST_F(GroupLife, AnEvictedPodIsRecreatedAfterItsBudgetHasSeenTheEviction) {
   cluster.remembers_evictions = true;
   put(1, 3);
@@ -443,12 +443,12 @@ TEST_F(GroupLife, AReconcileWaitsForTheBudgetThatAnEvictionChanged) {
   EXPECT_THAT(pods(), ElementsAre("db-0-0", "db-0-1"));
 }
 
-// An operator that did not evict the pod itself can see the deletion before the change of the
-// budget.
+// If another client evicts the pod, the operator's caches may show the pod's deletion before they
+// show the change of the PodDisruptionBudget.
 TEST_F(GroupLife, APodEvictedByAnotherClientIsNotRecreatedBeforeTheBudgetHasSeenIt) {
   cluster.remembers_evictions = true;
-  // The budget does not change with the new spec, so no write makes the disruption controller count
-  // again.
+  // With this consensus type, the operator does not need to update the budget. An update would make
+  // the disruption controller recompute the budget's status.
   put(1, 3, {{"consensus", {{"type", "PrimaryReplica"}}}});
   const SimulatedCluster::Objects before = cluster.objects();
   cluster.drain("db-0-1");

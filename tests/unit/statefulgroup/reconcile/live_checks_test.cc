@@ -1,6 +1,6 @@
-// Tests changes that happen between the operator's observation and its write. The operator reads
-// the other members and their nodes again after it has called agents. A member leaves the consensus
-// before its pod is deleted, whatever the pod's phase.
+// Tests changes that happen after the operator has read its caches and before it writes. After
+// calling agents, the operator must read the other members and their nodes again. Also tests that a
+// member leaves the consensus before its pod is deleted, whatever the pod's phase.
 #include <gmock/gmock.h>
 
 #include <utility>
@@ -84,7 +84,7 @@ TEST_F(LiveChecks, APodThatKeepsAnnotatingItselfIsUpdated) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
-// The member is unavailable, but it may have data that the terminating one lacks.
+// The unready member may have data that the terminating member lacks.
 TEST_F(LiveChecks, AnUnreadyMemberIsNotReplacedWhileAnotherOneTerminates) {
   put(1, 3);
   unready = {"db-0-0"};
@@ -120,7 +120,7 @@ TEST_F(LiveChecks, AnUnreadyMemberIsNotReplacedWhileTheOthersCannotBeRead) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-0"));
 }
 
-// The pod keeps its last status, and the cache of nodes may be behind.
+// The pod still reports Ready after its node is deleted, and the node cache may be stale.
 TEST_F(LiveChecks, AMemberOnADeletedNodeDoesNotCountAsAvailable) {
   put(1, 3);
   cluster.putGroup("db", groupSpec(1, 3, withImage("example.test/db:2")));
@@ -147,7 +147,7 @@ TEST_F(LiveChecks, AMemberWhosePodHasEndedLeavesBeforeItsPodIsDeleted) {
   EXPECT_THAT(pods(), ::testing::SizeIs(4));
 }
 
-// The update must not wait for a switchover.
+// No other member could become the leader, so the update must not wait for a switchover.
 TEST_F(LiveChecks, AnOnlyMemberDoesNotSwitchOver) {
   Json more = hook({{"disruption", {{"singleReplica", "Allow"}}}}, "switchover", "HTTP");
   put(1, 1, more);
@@ -160,7 +160,7 @@ TEST_F(LiveChecks, AnOnlyMemberDoesNotSwitchOver) {
   EXPECT_EQ(status()["updatedReplicas"], 1);
 }
 
-// No member is left that could take over the role.
+// The whole shard is removed, so no member is left that could become the leader.
 TEST_F(LiveChecks, ARemovedShardAsksNoAgent) {
   Json more = hook(hook({}, "switchover", "HTTP"), "healthGates", "HTTP");
   more["shardScaleInPolicy"] = "Allow";

@@ -1,4 +1,5 @@
-// Lost volumes, on a simulated cluster that checks the invariants at every write.
+// Tests how members recover from lost volumes. The simulated cluster checks the invariants at every
+// write.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -63,7 +64,7 @@ class GroupLostVolumes : public GroupVolumes {
     cluster.setNode("n1", false);
     cluster.end(pod, "Failed");
   }
-  // The volume is deleted, and the member fails.
+  // Deletes the pod's volume and fails the pod.
   void lose(const std::string& pod) {
     cluster.setVolume("pv-data-" + pod, nullptr);
     cluster.setClaimStatus("data-" + pod, {{"phase", "Lost"}});
@@ -112,7 +113,7 @@ TEST_F(GroupLostVolumes, AnExistingVolumeIsNotReplacedAlthoughItsPodIsUnavailabl
   cluster.setNode("n1", false);
   settle();
   EXPECT_EQ(claimUid("db-0-1"), before);
-  // A node's name may differ from its hostname label.
+  // A node with another name may have the hostname label that the volume requires.
   view.hosts = {"n1"};
   clock.advance(seconds(601));
   settle();
@@ -139,7 +140,7 @@ TEST_F(GroupLostVolumes, ADeletedVolumeIsReplacedOnceItsMemberIsUnavailable) {
   EXPECT_NE(claimUid("db-0-1"), before);
 }
 
-// The other members may need the remaining data.
+// Without a quorum, the other members may still need whatever data remains on the volumes.
 TEST_F(GroupLostVolumes, NoVolumeIsReplacedWhileTheOthersHaveNoQuorum) {
   form(replacing());
   const std::string first = claimUid("db-0-0");
@@ -153,7 +154,7 @@ TEST_F(GroupLostVolumes, NoVolumeIsReplacedWhileTheOthersHaveNoQuorum) {
               HasSubstr("has lost a volume, and the other members of its shard must be available"));
 }
 
-// The caches may be stale.
+// The operator reads the other pods from the API server, because the caches may be stale.
 TEST_F(GroupLostVolumes, TheOtherMembersAreReadLiveBeforeAVolumeIsReplaced) {
   form(replacing());
   const std::string before = claimUid("db-0-1");
@@ -248,7 +249,8 @@ TEST_F(GroupLostVolumes, AWaitingReplacementDelaysNoOtherMember) {
   EXPECT_THAT(reason(), HasSubstr("an election is on"));
 }
 
-// A new member must not start with only a part of the old data.
+// The member has two claims and loses the volume of one. Its replacement must not start with only a
+// part of the old data, so the other claim is marked as unusable (quarantined).
 TEST_F(GroupLostVolumes, TheRemainingClaimsOfAFormerMemberAreQuarantined) {
   Json more = withMembers(replacing());
   Json wal = more["volumeClaimTemplates"][0];
@@ -292,7 +294,7 @@ TEST_F(GroupLostVolumes, AnUpdateThatWaitsForItsHealthGateDelaysNoReplacement) {
   EXPECT_NE(claimUid("db-0-0"), before) << reason();
 }
 
-// With hooks by annotation, only the member's own pod can answer.
+// In PodAnnotation mode, only the member's own pod can answer the leave hook.
 TEST_F(GroupLostVolumes, AMemberAskedByAnnotationIsAskedBeforeItsPodIsDeleted) {
   Json more = replacing();
   more["membership"] = {{"mode", "PodAnnotation"}};
@@ -332,7 +334,7 @@ TEST_F(GroupLostVolumes, AMemberWhoseVolumeIsBackIsRecreatedIfTheQuorumNeedsIt) 
   EXPECT_TRUE(cluster.isReady("db-0-1")) << reason();
 }
 
-TEST_F(GroupLostVolumes, AnUpdateFixesAgentsBesideAReplacement) {
+TEST_F(GroupLostVolumes, AnUpdateFixesAgentsWhileAVolumeReplacementIsPending) {
   Json more = withMembers(replacing());
   form(more, 5);
   hooks.answer = [this](const HookRequest& request) -> HookAnswer {
@@ -366,7 +368,7 @@ TEST_F(GroupLostVolumes, AWaitingUpdateDelaysNoReplacementAfterTheLossOfANode) {
   EXPECT_NE(claimUid("db-0-0"), before) << reason();
 }
 
-TEST_F(GroupLostVolumes, ALeavingMemberIsNotDelayedByAnExistingVolume) {
+TEST_F(GroupLostVolumes, AScaleInSettlesWhileAnUnschedulableMemberStillHasItsVolume) {
   const Json more = formWithClosedGate(5);
   unschedulable = {"db-0-1"};
   cluster.end("db-0-1", "Failed");
@@ -379,7 +381,7 @@ TEST_F(GroupLostVolumes, ALeavingMemberIsNotDelayedByAnExistingVolume) {
 TEST_F(GroupLostVolumes, ABriefLossOfQuorumDoesNotCancelAReplacement) {
   form(withMembers(replacing()));
   const std::string before = claimUid("db-0-1");
-  // The agent has removed the member, and its answer got lost.
+  // The agent has removed the member from the consensus, but the operator never gets the answer.
   hooks.answer = [](const HookRequest& request) -> HookAnswer {
     return request.verb == HookVerb::kLeave ? HookAnswer{HookAnswer::Kind::kWorking, "timeout"}
                                             : HookAnswer{};
@@ -398,7 +400,8 @@ TEST_F(GroupLostVolumes, ABriefLossOfQuorumDoesNotCancelAReplacement) {
   EXPECT_NE(claimUid("db-0-1"), before);
 }
 
-// The operator crashes before one of the writes of the replacement, and the node returns.
+// The operator crashes while it replaces a volume, and then the volume's node returns. The
+// parameter is the number of writes before the crash.
 class LostVolumeAndOperator : public GroupLostVolumes, public ::testing::WithParamInterface<int> {};
 
 TEST_P(LostVolumeAndOperator, AFormerMemberDoesNotReturnWithItsOldData) {

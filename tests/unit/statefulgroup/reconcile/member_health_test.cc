@@ -55,7 +55,7 @@ TEST_F(MemberHealth, ADeposedLeaderIsBehindWithoutHealthGates) {
   EXPECT_EQ(condition("Degraded"), "True/MemberBehind");
 }
 
-TEST_F(MemberHealth, MembersThatStayBehindDegradeTheGroupAndThenCostItsQuorum) {
+TEST_F(MemberHealth, MembersThatStayBehindCauseDegradedAndThenQuorumLost) {
   answers_["db-0-1"] = {HookAnswer::Kind::kRefused, "no link"};
   runFor(50);
   EXPECT_EQ(condition("Degraded"), "False/WithinGrace");

@@ -1,4 +1,5 @@
-// Tests what can follow a migration: the group gets hooks, or its StatefulSet is created again.
+// Tests what can happen after a StatefulSet was migrated to a group: hooks are added to the group,
+// or the StatefulSet is created again.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/simulated_statefulsets.h"
@@ -15,7 +16,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::SizeIs;
 
-// Each bit of the parameter enables one more hook in addition to `role`.
+// Each bit of the parameter enables one hook in addition to `role`.
 class AddedHooks : public MemberHooksTest, public ::testing::WithParamInterface<int> {};
 
 TEST_P(AddedHooks, PodsWithoutAnAgentAreUpdatedAndNeverAsked) {

@@ -38,7 +38,8 @@ void print(const Json& object, const Json& metadata, std::string& text) {
   }
 }
 
-// Of the group's status, only updateRevision affects what the operator does next.
+// Appends the object including its status. From a group's status, only updateRevision is appended,
+// because no other field affects what the operator does next.
 void print(const SimulatedCluster::Key& key, const Json& object, std::string& text) {
   print(object, object["metadata"], text);
   if (!object.contains("status")) return;
@@ -97,7 +98,7 @@ void Explorer::start(const Json& spec, const Change& change, const Sight& begin)
     ASSERT_LT(i, 40) << "the story does not begin";
     goWell(state);
   }
-  // Run one reconcile, which does the preparation that precedes any change to a member.
+  // Run one reconcile first, so that the exploration skips the operator's preparatory writes.
   if (!begin) passOnRightCaches(state);
   state.seen = sightOf(state.cluster);
   add(std::move(state));
@@ -108,7 +109,7 @@ void Explorer::explore() {
     const State state = std::move(queue_.front());
     queue_.pop_front();
     stepOperator(state);
-    // Only the operator's actions are checked, so pod events are useless as a last step.
+    // Only the operator's actions are checked, so a pod event as the last step would check nothing.
     if (state.depth + 1 == depth_) continue;
     for (const std::string& pod : state.cluster.names(Resource::kPods)) stepPod(state, pod);
   }
@@ -172,7 +173,7 @@ controlloop::ReconcileResult Explorer::passOn(const SimulatedView::Shared& seen,
   controlloop::ReconcileResult outcome;
   try {
     outcome = reconciler.reconcile("ns/db", {});
-  } catch (const OperatorCrash&) {  // The step asked for this crash.
+  } catch (const OperatorCrash&) {  // This step injected the crash on purpose.
   }
   state.cluster.on_write = judge_before;
   for (const std::string& violation : checker.violations()) violated(state, violation);
@@ -210,9 +211,9 @@ void Explorer::passWithAnother(State& state, int at) {
   state.cluster.on_arrival = nullptr;
 }
 
-// The clock does not advance, so only a lost node may set Degraded. The condition then stays true
-// until the member is back, with another reason once the node's pod is gone. While a member is
-// within its grace period, the operator must ask for a requeue.
+// The clock does not advance, so no grace period ends, and only a lost node may set Degraded.
+// Degraded then stays true until the member is back, although its reason changes once the pod is
+// gone. While a member is within its grace period, the operator must request a requeue.
 void Explorer::judgeTelling(const State& state, const controlloop::ReconcileResult& outcome,
                             bool was_degraded) {
   const Json condition = degradation(state.cluster);

@@ -63,8 +63,8 @@ class Explorer {
   // Checks the Degraded condition after a reconcile on current caches.
   void judgeTelling(const State& state, const controlloop::ReconcileResult& outcome,
                     bool was_degraded);
-  // If an operator with current caches neither writes nor waits, the group must be ready, or the
-  // status must say why it is not.
+  // Checks a state in which an operator with current caches neither writes nor requeues. The group
+  // must then be ready, or its status must give a reason.
   void judgeRest(const State& state);
   void violated(const State& state, const std::string& what) {
     violations_.push_back(what + "\n  after " + state.path);

@@ -1,4 +1,5 @@
-// Members that the scheduler asks to move to another node. The test writes the pod's condition.
+// Tests members that the scheduler wants to move to another node. The tests set the pod's
+// MoveRequested condition in place of the scheduler.
 #include <gmock/gmock.h>
 
 #include "base/text.h"
@@ -74,7 +75,8 @@ TEST_F(MemberMoves, ALeaderSwitchesOverAndReturnsWithItsClaimAndRevision) {
   hanging = {"db-0-1"};
   electAnother();
   EXPECT_THAT(events.lines, Contains(HasSubstr("evicted pod db-0-1: the scheduler moves it")));
-  // Otherwise the scheduler would keep the old node for the next pod.
+  // The evicted pod must not be marked as being recreated, because the scheduler would then reserve
+  // the old node for its replacement.
   const std::string evicted = cluster.find(Resource::kPods, "db-0-1")->dump();
   EXPECT_FALSE(
       kubeapi::group::isBeingRecreated(*kubeapi::Decoder<kubeapi::Pod>().object(evicted).value()));
@@ -209,8 +211,8 @@ TEST_F(MemberMoves, AWithdrawnMoveLeavesNothingBehind) {
   EXPECT_EQ(annotationsOf("db-0-1"), before);
 }
 
-// Any change of the pod makes the operator plan again, so the first call only refreshes the
-// request.
+// The hook's first call renews the request, and its second call withdraws it. There is a second
+// call because any change to the pod makes the operator plan again.
 TEST_F(MemberMoves, AWithdrawalWhileTheAgentAnswersPreventsTheEviction) {
   form(withHooksOfRestart());
   request("db-0-0");
@@ -245,6 +247,7 @@ TEST_F(MemberMoves, AnUpdateTakesOverAMove) {
   EXPECT_EQ(status()["updateRevision"], revisionOf("db-0-1"));
 }
 
+// A pod is routed if the chart's admission policy has set its schedulerName.
 TEST_F(MemberMoves, ARoutedPodIsNotOutdatedAndIsUpdatedInPlace) {
   cluster.injection = [](Json& pod) {
     pod["spec"]["schedulerName"] = "routed";
@@ -260,7 +263,7 @@ TEST_F(MemberMoves, ARoutedPodIsNotOutdatedAndIsUpdatedInPlace) {
 }
 
 // Moves the leader, and crashes the operator after `writes` writes. Returns false if the move
-// needed no more writes than that.
+// completed before the crash.
 bool moveLeaderWithCrash(int writes, base::Duration downtime) {
   SCOPED_TRACE(writes);
   GroupHarness h;

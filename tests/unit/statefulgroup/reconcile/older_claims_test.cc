@@ -1,4 +1,5 @@
-// The operator tells members which claims of their shard may hold restored data.
+// Tests the annotation stowage.dev/older-claims, which lists the ordinals in a pod's shard whose
+// claims may hold restored data.
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"
 
 namespace stowage::testing {

@@ -1,5 +1,5 @@
-// A rollout updates members one by one, also while others fail. Failures that the rollout did not
-// cause do not halt it or roll it back.
+// A rollout updates members one by one, even while other members fail. Failures that the rollout
+// did not cause neither halt it nor roll it back.
 #include <gmock/gmock.h>
 
 #include <string>
@@ -46,7 +46,7 @@ TEST_F(OneByOne, TwoMembersThatFailAtOnceAreNotRecreatedAtABadRevision) {
   EXPECT_EQ(condition("Available"), "True/QuorumHeld");
 }
 
-TEST_F(OneByOne, PartitionsHoldInAGroupThatWasNeverComplete) {
+TEST_F(OneByOne, AShardPartitionAppliesEvenIfTheGroupWasNeverFullyAvailable) {
   unschedulable = {"db-0-1"};
   put(2, 3);
   clock.advance(seconds(661));
@@ -56,7 +56,7 @@ TEST_F(OneByOne, PartitionsHoldInAGroupThatWasNeverComplete) {
   EXPECT_EQ(revisionOf("db-1-0"), old);
 }
 
-TEST_F(OneByOne, PartitionsHoldInAGroupThatIsCreatedAgain) {
+TEST_F(OneByOne, APartitionStillAppliesAfterTheGroupIsCreatedAgain) {
   put(1, 3);
   clock.advance(minutes(5));
   const Json canary = withRollout("example.test/db:2", {{"partition", 2}});
@@ -225,7 +225,7 @@ TEST_F(OneByOne, AGoodTemplateStartsAPartitionedGroupThatNeverStarted) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-TEST_F(OneByOne, AMemberThatNeverServedAtARevisionLeavesItAlthoughOthersServeThere) {
+TEST_F(OneByOne, AMemberThatNeverBecameReadyAtARevisionIsRevertedAlthoughOthersDid) {
   put(3, 3);
   const std::string first = revisionOf("db-1-2");
   clock.advance(minutes(5));
@@ -297,6 +297,7 @@ TEST_F(OneByOne, AnOnlyReplicaIsRecreatedAtItsCanaryRevisionAfterTheDeadline) {
   EXPECT_EQ(revisionOf("db-1-0"), second);
 }
 
+// The user adds a label that may end the outage, for example because a NetworkPolicy selects it.
 TEST_F(OneByOne, ALabelThatMayEndAnOutageIsNotRolledBack) {
   Json spec = withRollout("example.test/db:1",
                           {{"podUpdatePolicy", "InPlaceIfPossible"}, {"onFailure", "Rollback"}});
@@ -321,7 +322,7 @@ TEST_F(OneByOne, AMemberThatNeverHadANodeDoesNotRollBackAGoodTemplate) {
   clock.advance(seconds(601));
   settle();
   EXPECT_NE(condition("Progressing"), "False/RolledBack");
-  unready = {"db-0-0"};  // only briefly
+  unready = {"db-0-0"};  // the member is unready only briefly
   settle();
   EXPECT_NE(condition("Progressing"), "False/RolledBack");
   unready.clear();

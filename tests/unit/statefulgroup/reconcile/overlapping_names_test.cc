@@ -80,8 +80,8 @@ class OverlappingNames : public GroupHarness {
       cluster.remove({Resource::kGroups, "ns", name}, {});
     });
   }
-  // Recreates deleted claims as a restore from a backup does: with labels, but without uid and
-  // owners.
+  // Recreates deleted claims as a restore from a backup does: with their labels, but without their
+  // old uid and owner references.
   void restoreClaims() {
     asAnotherClient([&] {
       for (const auto& [name, claim] : backup_) {
@@ -235,7 +235,7 @@ class OverlappingNames : public GroupHarness {
   std::map<std::string, std::string> holders_;  // the rightful owner, by uid of the claim
   std::map<std::string, std::string> names_;
   std::map<std::string, std::string> made_;  // names of claims that a group has just created
-  // Claims that the operator deleted; judge() checked those.
+  // The uids of claims that the operator deleted. judge() has already checked those deletions.
   std::set<std::string> dropped_;
 };
 

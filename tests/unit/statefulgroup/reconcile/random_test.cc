@@ -1,8 +1,8 @@
-// Randomised tests: specs change, groups are deleted and created again, pods are drained, fail and
-// recover, containers crash, nodes are cordoned and lost, leaders change or step down, agents
-// refuse or cannot be reached, members fall out of sync, and operators crash and start with old
-// caches, or two run at once. No write breaks an invariant. When nothing changes any more, every
-// group reaches its spec and stays there.
+// A randomised test. Specs change, and groups are deleted and created again. Pods are drained, fail
+// and recover, and containers crash. Nodes are cordoned and lost. Leaders change or step down,
+// members fall out of sync, and agents refuse or are unreachable. The operator crashes, runs on
+// stale caches, or runs twice at once. No write may break an invariant. Once the failures end, the
+// group must reach its spec and stay there.
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
@@ -33,8 +33,8 @@ class Life : public GroupHarness {
     cluster.putGroup("db", nextSpec());
   }
 
-  // A reconcile on caches that may be old. The operator may crash during it, or a second one may
-  // run at the same time.
+  // Runs one reconcile, possibly on stale caches. The operator may crash during it, or a second
+  // operator may run at the same time.
   void operate() {
     const bool fresh = *rc::gen::weightedElement<bool>({{4, true}, {1, false}});
     const int trouble = *rc::gen::inRange(0, 8);
@@ -117,7 +117,7 @@ class Life : public GroupHarness {
         break;
       case 18:
         cluster.mark(pod, kOutOfSync, *rc::gen::arbitrary<bool>());
-        // The operator trusts a slow agent's confirmation for ten seconds, so let that time pass.
+        // The operator relies on a slow agent's in-sync answer for ten seconds, so let it expire.
         clock.advance(std::chrono::seconds(10));
         break;
       case 19:
@@ -128,7 +128,7 @@ class Life : public GroupHarness {
     }
   }
 
-  // Ends all failures and makes every agent agree, then lets the group reach its spec.
+  // Ends all failures and makes every hook succeed, then lets the group reach its spec.
   void calmDown() {
     unready.clear();
     deferred.clear();
@@ -147,7 +147,7 @@ class Life : public GroupHarness {
     spec["managementPolicy"] = "Managed";
     spec["runPolicy"] = "Running";
     spec["retainedClaimPolicy"] = "Reuse";
-    // InPlaceOnly and partitions would keep some members from being updated, so lift them.
+    // Remove InPlaceOnly and the partitions, which would keep some members from being updated.
     Json& rules = spec["updateStrategy"]["rollingUpdate"];
     if (rules["podUpdatePolicy"] == "InPlaceOnly") rules["podUpdatePolicy"] = "InPlaceIfPossible";
     rules["partition"] = rules["shardPartition"] = 0;

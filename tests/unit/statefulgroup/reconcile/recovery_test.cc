@@ -37,7 +37,8 @@ class GroupRecovery : public MemberHooksTest {
       return broken ? HookAnswer{how, "it does not work"} : HookAnswer{};
     };
   }
-  // Fails db-0-0 and rejects its new pod for so long that other members may leave to free quota.
+  // Fails db-0-0 and rejects its new pod with a quota error. Then waits until the operator may
+  // remove scaled-in members to free quota.
   void loseOneThatCannotBeMade(int replicas, const Json& more) {
     put(1, replicas, more);
     cluster.admission = [](const Json& pod) {
@@ -85,7 +86,8 @@ TEST_F(GroupRecovery, ANewGroupReportsThatItsTemplateCannotBeChecked) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// No member becomes ready while it is the only one at the fixed revision.
+// Readiness needs a quorum, so the first updated member cannot become ready on its own. The update
+// must continue anyway.
 TEST_F(GroupRecovery, AnUpdateEndsAnOutageAlthoughReadinessNeedsAQuorum) {
   put(1, 3);
   unready = {"db-0-0", "db-0-1", "db-0-2"};
@@ -111,7 +113,7 @@ TEST_F(GroupRecovery, AnInPlaceUpdateEndsAnOutage) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-TEST_F(GroupRecovery, AMemberKeptAtItsRevisionDuringAnOutageReportsHowToUpdateIt) {
+TEST_F(GroupRecovery, TheStatusExplainsHowToUpdateAMemberThatKeptItsRevisionInAnOutage) {
   put(1, 3);
   clock.advance(minutes(5));
   unready = {"db-0-2"};
@@ -130,7 +132,7 @@ TEST_F(GroupRecovery, AMemberKeptAtItsRevisionDuringAnOutageReportsHowToUpdateIt
   for (const std::string& pod : pods()) EXPECT_EQ(imageOf(pod), "example.test/db:2");
 }
 
-TEST_F(GroupRecovery, PeersAnswerForAgentsThatHangInTwoShards) {
+TEST_F(GroupRecovery, PeersRemoveMembersWhoseOwnAgentsHangInTwoShards) {
   put(2, 5, members());
   hooks.answer = [](const HookRequest& request) -> HookAnswer {
     const bool own = request.agent.meta.name == request.subject.meta.name;
@@ -146,7 +148,7 @@ TEST_F(GroupRecovery, PeersAnswerForAgentsThatHangInTwoShards) {
   EXPECT_THAT(pods(), SizeIs(6)) << reason();
 }
 
-// The dry run counts the new pod in addition to the old one.
+// The dry run exceeds the quota only because it counts the new pod in addition to the old one.
 TEST_F(GroupRecovery, AFullQuotaDoesNotRejectTheTemplate) {
   put(1, 3);
   cluster.trial = answers(base::Code::kForbidden,
@@ -168,7 +170,7 @@ TEST_F(GroupRecovery, AnUpdateFixesAMemberThatNeverCatchesUp) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
-// The member has joined and does not catch up.
+// The updated member has joined the consensus, but its post-restart hook never finishes.
 TEST_F(GroupRecovery, AnUpdateFixesAJoinedMemberThatNeverCatchesUp) {
   const auto spec = [](const char* image) {
     return hook(members(withImage(image)), "healthGates", "HTTP");
@@ -201,7 +203,8 @@ TEST_F(GroupRecovery, AnUpdateFixesAgentsThatDoNotLetMembersLeave) {
   clock.advance(seconds(301));
   put(1, 3, members(withImage("example.test/db:2")));
   EXPECT_THAT(pods(), SizeIs(4));
-  // The second leaving member's own agent is also asked first, until its timeout.
+  // For the second leaving member too, the operator calls the member's own agent until it times
+  // out, and only then calls a peer.
   clock.advance(seconds(301));
   settle();
   EXPECT_THAT(pods(), SizeIs(3));
@@ -238,7 +241,7 @@ TEST_F(GroupRecovery, ALeavingMemberFreesQuotaForAWantedOne) {
   EXPECT_THAT(pods(), ElementsAre("db-0-0", "db-0-1", "db-0-2")) << reason();
 }
 
-// The pod can be created after all. No other member may leave while it starts.
+// The quota no longer rejects the pod of db-0-0. No other member may leave while that pod starts.
 TEST_F(GroupRecovery, NoMemberLeavesToFreeQuotaOnceTheWantedOneIsCreated) {
   const Json no_budget = {{"disruption", {{"budget", "None"}}}};
   loseOneThatCannotBeMade(3, no_budget);
@@ -247,7 +250,8 @@ TEST_F(GroupRecovery, NoMemberLeavesToFreeQuotaOnceTheWantedOneIsCreated) {
   EXPECT_THAT(pods(), ElementsAre("db-0-0")) << reason();
 }
 
-// Even if a quorum would remain, the shard would needlessly be missing two members.
+// If another member left, the shard would needlessly be missing two members, even though it would
+// keep its quorum.
 TEST_F(GroupRecovery, NoMemberLeavesWhileARecreatedOneStarts) {
   const Json no_budget = {{"disruption", {{"budget", "None"}}}};
   loseOneThatCannotBeMade(5, no_budget);
@@ -261,7 +265,7 @@ TEST_F(GroupRecovery, NoMemberLeavesWhileARecreatedOneStarts) {
   EXPECT_THAT(pods(), ElementsAre("db-0-0", "db-0-1", "db-0-2")) << reason();
 }
 
-// Without the ended members the others have no quorum and cannot remove them.
+// The remaining member has no quorum on its own, so it cannot remove the two failed members.
 TEST_F(GroupRecovery, EndedMembersAreRecreatedToLeaveIfTheOthersHaveNoQuorum) {
   for (const Json& more : {hook({}, "membership", "HTTP"), members()}) {
     put(1, 3, more);
@@ -305,7 +309,7 @@ TEST_F(GroupRecovery, AMemberThatCannotBeCreatedDelaysNoOther) {
   EXPECT_TRUE(cluster.isReady("db-0-1"));
 }
 
-// One of three members is taken offline, and its agent fails the leave hook.
+// One of three members is listed in offlineReplicas, and the leave hook fails until the update.
 TEST_F(GroupRecovery, AnUpdateFixesAgentsThatDoNotLetAnOfflineReplicaLeave) {
   const Json move = {{"offlineReplicas", {"0/1"}}};
   put(1, 3, members());
@@ -375,7 +379,7 @@ TEST_F(GroupRecovery, AnIncompleteGroupCanBeUpdated) {
     EXPECT_EQ(status()["updateRevision"], revisionOf(pod)) << pod;
 }
 
-TEST_F(GroupRecovery, AnImmutablePodDelaysNoOtherMember) {
+TEST_F(GroupRecovery, APodThatCannotBePatchedDelaysNoOtherMember) {
   put(1, 3, withImage("example.test/db:1", "InPlaceOnly"));
   unschedulable = {"db-0-2"};
   cluster.end("db-0-2", "Failed");

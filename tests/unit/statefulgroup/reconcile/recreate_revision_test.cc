@@ -100,8 +100,8 @@ TEST_F(RecreateRevision, WithOnDeleteARecreatedMemberGetsTheNewRevision) {
   EXPECT_EQ(status()["updateRevision"], revisionOf("db-0-1"));
 }
 
-// A member that was deleted to be updated gets the new revision, also while members of other shards
-// are unavailable.
+// A member whose pod was deleted for an update gets the new revision, even while members of other
+// shards are unavailable.
 TEST_F(RecreateRevision, AMemberThatIsBeingUpdatedGetsTheNewRevision) {
   put(2, 3);
   loseForGood("db-0-1");
@@ -124,7 +124,8 @@ TEST_F(RecreateRevision, TheLastMemberIsUpdatedAlthoughTheOthersNeedItToBeReady)
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The init containers run again, and no reconcile saw the pod in between.
+// After a node reboot, the pod is Pending again while its init containers run. No reconcile saw the
+// pod during the reboot.
 TEST_F(RecreateRevision, APodWhoseNodeWasRestartedIsNotReplaced) {
   put(1, 3);
   const std::string good = revisionOf("db-0-1");
@@ -163,6 +164,7 @@ TEST_F(RecreateRevision, MembersKeepTheirRevisionsAcrossAHibernationDuringARollo
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
+// The test withdraws the canary by raising the partition above its ordinal.
 TEST_F(RecreateRevision, AWithdrawnCanaryReturnsToTheLastGoodRevision) {
   put(1, 3);
   const std::string good = revisionOf("db-0-2");
@@ -179,7 +181,7 @@ TEST_F(RecreateRevision, AWithdrawnCanaryReturnsToTheLastGoodRevision) {
   EXPECT_EQ(revisionOf("db-0-2"), good);
 }
 
-TEST_F(RecreateRevision, AWithdrawnCanaryReturnsToItsServedRevisionDespiteTheHistoryLimit) {
+TEST_F(RecreateRevision, AWithdrawnCanaryReturnsToItsLastGoodRevisionDespiteTheHistoryLimit) {
   const auto canary = [](const char* image, int partition) {
     Json spec = withRollout(image, {{"partition", partition}});
     spec["revisionHistoryLimit"] = 0;
@@ -197,7 +199,7 @@ TEST_F(RecreateRevision, AWithdrawnCanaryReturnsToItsServedRevisionDespiteTheHis
   EXPECT_EQ(revisionOf("db-0-2"), good);
 }
 
-// One failed member blocks the update of its shard, while the other shards have been updated.
+// One failed member blocks the update of its own shard, but the other shards are updated.
 TEST_F(RecreateRevision, ACanaryDoesNotChangeTheRevisionsOfOtherShards) {
   put(3, 3);
   loseForGood("db-0-1");
@@ -327,7 +329,8 @@ TEST_F(RecreateRevision, PartitionedMembersOfALargeGroupKeepTheirCanaryRevisionA
   EXPECT_EQ(revisionOf("db-2-2"), second);
 }
 
-// Shard 0 is held back, and more other members become unavailable than the status lists.
+// The group has 67 shards of one member, and shardPartition excludes shard 0 from updates. The
+// other 66 members become unavailable, but the status can list only 64.
 class InManyShards : public RecreateRevision {
  protected:
   void update(const char* image) {

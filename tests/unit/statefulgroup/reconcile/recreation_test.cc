@@ -1,5 +1,5 @@
-// A member keeps its pod if it could not be recreated with its data. Every write is checked against
-// the invariants.
+// The operator does not delete a pod if the member could not be recreated with its data. Every
+// write is checked against the invariants.
 #include <gmock/gmock.h>
 
 #include "unit/statefulgroup/reconcile/volumes_fixture.h"
@@ -59,7 +59,8 @@ class GroupRecreation : public GroupVolumes {
   }
 };
 
-// In kubernetes#89910, each pod restart of a StatefulSet loses the data of such a claim.
+// With a StatefulSet, restarting a pod whose claim is being deleted loses the data
+// (kubernetes#89910).
 TEST_F(GroupRecreation, AnUpdateKeepsThePodsOfDeletedClaims) {
   put(1, 3, withClaims());
   for (const std::string& claim : claims()) deleteClaim(claim);
@@ -84,8 +85,8 @@ TEST_F(GroupRecreation, AnUpdateKeepsThePodsOfDeletedClaims) {
   EXPECT_THAT(takeRemovals(), IsEmpty());
 }
 
-// A user may take days to decide. Meanwhile the planner must not keep planning a removal that the
-// live checks then refuse.
+// A user may take days to resolve this. In the meantime, the operator must not plan a pod deletion
+// in every reconcile and then cancel it after reading from the API server.
 TEST_F(GroupRecreation, AnUpdateThatADeletedClaimBlocksReadsNoPods) {
   put(1, 3, withClaims());
   deleteClaim("data-db-0-2");
@@ -107,7 +108,7 @@ TEST_F(GroupRecreation, AClaimWhoseDeletionTheCachesDoNotShowKeepsItsPod) {
   EXPECT_THAT(takeRemovals(), IsEmpty());
 }
 
-TEST_F(GroupRecreation, AnUnreadyPodKeepsADeletedClaim) {
+TEST_F(GroupRecreation, AnUnreadyPodIsNotDeletedWhileItsClaimIsTerminating) {
   put(1, 3, withClaims());
   deleteClaim("data-db-0-1");
   unready = {"db-0-1"};
@@ -120,7 +121,7 @@ TEST_F(GroupRecreation, AnUnreadyPodKeepsADeletedClaim) {
 }
 
 // Kubernetes keeps the volume as long as the Failed pod exists.
-TEST_F(GroupRecreation, AFailedPodKeepsADeletedClaim) {
+TEST_F(GroupRecreation, AFailedPodIsNotDeletedWhileItsClaimIsTerminating) {
   put(1, 3, withClaims());
   deleteClaim("data-db-0-1");
   takeRemovals();
@@ -133,7 +134,7 @@ TEST_F(GroupRecreation, AFailedPodKeepsADeletedClaim) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1"));
 }
 
-TEST_F(GroupRecreation, APodOnAFencedNodeKeepsADeletedClaim) {
+TEST_F(GroupRecreation, APodOnAFencedNodeIsNotDeletedWhileItsClaimIsTerminating) {
   Json more = withClaims();
   more["recovery"] = {{"nodeLoss", "ReplaceWhenFenced"}, {"nodeLossGraceSeconds", 60}};
   put(1, 3, more);
@@ -189,7 +190,7 @@ TEST_F(GroupRecreation, AMemberThatServesWithALostVolumeIsReportedAndKeepsItsPod
   settle();
   EXPECT_THAT(takeRemovals(), IsEmpty());
   EXPECT_THAT(message("Progressing"), HasSubstr("claim data-db-0-2 has lost its volume"));
-  // Once the user has deleted the claim, the pod is replaced and can get a new one.
+  // Once the user has deleted the claim, the pod is replaced so that it can get a new claim.
   deleteClaim("data-db-0-2");
   settle();
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2"));
@@ -229,7 +230,7 @@ TEST_F(GroupRecreation, NoPodIsDeletedWhileAClaimOfTheNewTemplateBelongsToAnothe
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
 }
 
-TEST_F(GroupRecreation, AClaimIsBoundBeforeAPodIsDeletedUnlessItsClassWaitsForOne) {
+TEST_F(GroupRecreation, NewClaimsMustBeBoundBeforeAPodIsDeletedExceptWithWaitForFirstConsumer) {
   put(1, 3, claimsOf("1Gi"));
   takeRemovals();
   const auto setClass = [&](const char* mode) {
@@ -307,7 +308,7 @@ TEST_F(GroupRecreation, ADryRunThatTimesOutIsNotReportedAsARefusal) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1"));
 }
 
-TEST_F(GroupRecreation, AMemberKeepsItsPodWhileQuotasCannotBeReadUnlessThatIsForbidden) {
+TEST_F(GroupRecreation, AFailedQuotaReadBlocksPodDeletionUnlessTheErrorIsForbidden) {
   put(1, 3);
   takeRemovals();
   cluster.trial =
@@ -321,6 +322,7 @@ TEST_F(GroupRecreation, AMemberKeepsItsPodWhileQuotasCannotBeReadUnlessThatIsFor
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
 }
 
+// The dry run's error names only quota "q". The operator must check the other quotas itself.
 TEST_F(GroupRecreation, AnExceededQuotaCountsEvenIfTheApiServerNamesAnother) {
   const auto withLimit = [](const char* cpu) {
     Json spec = withImage("example.test/db:1");

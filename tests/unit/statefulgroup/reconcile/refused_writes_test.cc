@@ -1,5 +1,6 @@
-// Tests an API server that refuses changes to running pods. If a policy is newer than the pod, the
-// member is still updated. If a quota is used up, the member keeps its pod.
+// Tests an API server that refuses changes to running pods. If an admission policy that is newer
+// than the pod refuses them, the member is still updated. If a quota refuses them, the member keeps
+// its pod.
 #include <gmock/gmock.h>
 
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"
@@ -28,7 +29,8 @@ class RefusedWrites : public MemberHooksTest {
                                                           : std::string();
     };
   }
-  // This happens when a webhook adds an environment variable on every write of a pod.
+  // Rejects every update of a pod. This happens when a webhook adds an environment variable on
+  // every write, because `env` is immutable.
   void refuseEveryChange() {
     cluster.policy = [](const Json& pod) {
       return pod["metadata"].contains("uid")

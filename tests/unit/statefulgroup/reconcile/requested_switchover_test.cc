@@ -1,4 +1,4 @@
-// Switchovers that a user asks for with an annotation on the leader.
+// Tests switchovers that a user requests with an annotation on the leader's pod.
 #include "unit/statefulgroup/reconcile/elections_fixture.h"
 
 namespace stowage::testing {

@@ -1,7 +1,7 @@
-// In these random lives, a user edits a group and reverts each edit at a random later step. Hooks
-// run for minutes or fail, calls time out, pods are lost, and the operator restarts with old
-// caches. Opposite hooks never overlap, and each life ends in the state that its last spec asks
-// for.
+// A randomised test in which a user edits a group and reverts each edit at a later step. Hooks run
+// for minutes or fail, calls time out, pods are lost, and the operator restarts or has stale
+// caches. Hooks that undo each other, such as join and leave, must never run at the same time. Each
+// run must end in the state that its last spec describes.
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
@@ -15,7 +15,8 @@
 namespace stowage::testing {
 namespace {
 
-// rapidcheck would otherwise draw mostly small numbers in its first cases.
+// Returns a number below `limit`. Without resize(), RapidCheck would draw mostly small numbers in
+// its first cases.
 int drawBelow(int limit) { return *rc::gen::resize(100, rc::gen::inRange(0, limit)); }
 
 class LifeWithReverts : public GroupWithAgents {
@@ -43,7 +44,8 @@ class LifeWithReverts : public GroupWithAgents {
     agents.update();
   }
 
-  // From now on nothing fails. Edits that have not been reverted yet stay.
+  // Ends all failures and lets the group reach its spec. Edits that have not been reverted yet
+  // remain in effect.
   void calmDown() {
     agents.outcome = nullptr;
     calls_time_out = false;
@@ -58,7 +60,8 @@ class LifeWithReverts : public GroupWithAgents {
     }
   }
 
-  // Returns how the system that the hooks manage differs from the group's pods.
+  // Describes the first mismatch between the group's pods and the simulated application's members
+  // and shards. Returns "" if there is none.
   [[nodiscard]] std::string differenceInSystem() const {
     for (const std::string& pod : pods()) {
       if (!agents.members.contains(pod)) return pod + " has not joined";
@@ -87,7 +90,7 @@ class LifeWithReverts : public GroupWithAgents {
     apply();
   }
 
-  // A second edit of the same field keeps the first value to return to.
+  // If the field already has a pending revert, that revert keeps its original value.
   void editAndRevertLater(const std::string& field, const Json& value) {
     reverts_.try_emplace(
         field, Revert{step_ + 1 + drawBelow(10), spec.value(Json::json_pointer(field), Json())});

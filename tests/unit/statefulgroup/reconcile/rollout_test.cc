@@ -86,7 +86,8 @@ TEST_F(GroupRollout, APodThatWasRecreatedMeanwhileIsNotPatched) {
     EXPECT_FALSE((*cluster.find(Resource::kPods, pod))["metadata"].contains("labels")) << pod;
 }
 
-// kubernetes#67250: a stuck rollout continues when the template is fixed.
+// Unlike a StatefulSet (kubernetes#67250), a group continues a stuck rollout once its template is
+// fixed.
 TEST_F(GroupRollout, AFixedTemplateEndsAStuckRollout) {
   put(1, 3);
   const std::string good = revisionOf("db-0-0");
@@ -193,7 +194,7 @@ TEST_F(GroupRollout, AFailedRolloutIsRolledBackWithOnFailureRollback) {
   EXPECT_EQ(condition("Ready"), "False/RolledBack");
   EXPECT_EQ(condition("Available"), "True/QuorumHeld");
   EXPECT_EQ(status()["updateRevision"], bad);
-  // The group stays rolled back until the spec changes, also with another operator.
+  // The group stays rolled back until its template changes, even if the operator restarts.
   const int writes = cluster.writes();
   restart();
   settle();
@@ -240,7 +241,8 @@ TEST_F(GroupRollout, AMemberUnavailableBeforeTheRolloutDelaysItsOwnShardOnly) {
   EXPECT_EQ(revisionOf("db-0-0"), next);
 }
 
-// Otherwise a later failed update would roll all members back beyond this one.
+// If this rollout never completed, a later failed update would roll all members back to the
+// revision before it.
 TEST_F(GroupRollout, AMemberUnavailableBeforeTheRolloutDoesNotKeepItFromCompleting) {
   Json more = {{"disruption", {{"singleReplica", "Allow"}}}};
   put(3, 1, more);
@@ -259,8 +261,9 @@ TEST_F(GroupRollout, AMemberUnavailableBeforeTheRolloutDoesNotKeepItFromCompleti
   EXPECT_EQ(status()["currentRevision"], next);
 }
 
-// As in kubernetes#67250, the fix must reach the unready pod. It alone knows the newest term, but
-// there is no other member that could take over with older data.
+// The fixed template must reach the unready pod (kubernetes#67250). The operator normally keeps the
+// only pod that knows the newest term, but here no other member could become the leader with older
+// data.
 TEST_F(GroupRollout, AnOnlyUnreadyMemberIsUpdatedAlthoughItReportsATerm) {
   Json more = {{"disruption", {{"singleReplica", "Allow"}}}};
   put(1, 1, more);
@@ -275,7 +278,7 @@ TEST_F(GroupRollout, AnOnlyUnreadyMemberIsUpdatedAlthoughItReportsATerm) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// The other members may lack the data of that term.
+// The other members may lack the data that was written in the newest term.
 TEST_F(GroupRollout, TheOnlyMemberThatKnowsTheNewestTermIsNotReplaced) {
   put(1, 3, {{"recovery", {{"memberReadyTimeoutSeconds", 300}}}});
   for (const char* pod : {"db-0-1", "db-0-2"}) cluster.setRole(pod, "follower", 7);

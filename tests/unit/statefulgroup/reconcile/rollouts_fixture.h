@@ -15,7 +15,7 @@ class InRollouts : public MemberHooksTest {
     spec["updateStrategy"]["rollingUpdate"].update(more);
     return spec;
   }
-  // Hibernates the group, and lets the operator see the pods while they terminate.
+  // Hibernates the group, and reconciles while its pods are still terminating.
   void rest(int shards, Json spec) {
     spec["runPolicy"] = "Hibernated";
     cluster.putGroup("db", groupSpec(shards, 3, spec));
@@ -24,8 +24,8 @@ class InRollouts : public MemberHooksTest {
     pass();
     settle();
   }
-  // Runs the cluster slowly: the operator sees pods while they terminate, and every step takes a
-  // second.
+  // Runs 40 steps of one second each. Every step reconciles before the kubelet acts, so the
+  // operator sees pods while they terminate.
   void goOnSlowly(const std::function<void()>& before_kubelet = [] {}) {
     for (int i = 0; i < 40; ++i) {
       pass();

@@ -1,4 +1,4 @@
-// Adding and removing whole shards, with and without agent.removeShard.
+// Tests adding and removing whole shards, with and without the agent.removeShard hook.
 #include <gmock/gmock.h>
 
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"
@@ -144,7 +144,7 @@ TEST_F(ShardLifecycle, AnUpdateInTheSameEditFinishesFirst) {
   EXPECT_THAT(takeRemovals(), SizeIs(9));
 }
 
-TEST_F(ShardLifecycle, OnlyShardsThatAreAddedLaterAreNew) {
+TEST_F(ShardLifecycle, JoinHasNewShardSetOnlyForShardsAddedAfterTheGroupWasCreated) {
   scaleTo(2);
   EXPECT_THAT(joinedAsNew(), IsEmpty());
   for (int round = 0; round < 2; ++round) {
@@ -187,7 +187,7 @@ TEST_F(ShardLifecycle, WithoutTheHookNoMemberIsAskedAndTheClaimsStay) {
   EXPECT_THAT(claims(), SizeIs(6));
 }
 
-// The Deployment Safeguards of AKS refuse a Service whose selector another one already has.
+// AKS Deployment Safeguards reject a Service that has the same selector as another Service.
 TEST_F(ShardLifecycle, NoTwoServicesHaveTheSameSelector) {
   more_["services"] = {{"ports", {{{"name", "db"}, {"port", 5432}}}},
                        {"group", {{"policy", "Create"}}},

@@ -1,4 +1,4 @@
-// What autoscalers, kubectl wait, GitOps tools and alerts read in the status.
+// Tests the parts of the status that autoscalers, kubectl wait, GitOps tools and alerts read.
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/group_harness.h"
@@ -14,8 +14,8 @@ using ::testing::Not;
 
 class StatusForTools : public GroupTest {};
 
-// A HorizontalPodAutoscaler multiplies the average by the number of selected pods, and sets
-// spec.replicas.
+// A HorizontalPodAutoscaler computes spec.replicas from the number of selected pods. spec.replicas
+// is per shard, so the selector must match only one shard.
 TEST_F(StatusForTools, TheSelectorMatchesAsManyPodsAsSpecReplicas) {
   put(1, 3);
   EXPECT_THAT(status()["selector"], Not(HasSubstr("stowage.dev/shard")));
@@ -64,7 +64,7 @@ TEST_F(StatusForTools, AStatusIsWrittenOnceAlthoughAnOlderDefinitionDropsFields)
   EXPECT_EQ(cluster.writes(), later);
 }
 
-// A canary may stay for days, and kubectl wait must not wait for its end.
+// A canary may run for days, and `kubectl wait` must not block until the partition is removed.
 TEST_F(StatusForTools, AGroupWithAPartitionIsReadyWhenEachMemberHasItsRevision) {
   put(1, 3);
   Json next = withImage("example.test/db:2");

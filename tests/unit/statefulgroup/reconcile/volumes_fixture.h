@@ -1,4 +1,5 @@
-// GroupVolumes: a group whose members have one volume each. The test plays the storage driver.
+// GroupVolumes runs a group whose members have one volume each. The test acts as the storage
+// driver.
 #pragma once
 
 #include <gtest/gtest.h>

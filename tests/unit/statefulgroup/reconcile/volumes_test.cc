@@ -1,5 +1,5 @@
-// Volumes that grow and change, on a simulated cluster that checks the invariants at every write.
-// The test plays the storage driver.
+// Tests volume expansion and other changes to claims. The test acts as the storage driver, and the
+// simulated cluster checks the invariants at every write.
 #include <gmock/gmock.h>
 
 #include <utility>
@@ -43,7 +43,8 @@ TEST_F(GroupVolumes, AnInfeasibleExpansionCanBeReverted) {
   EXPECT_EQ(condition("StorageResizing"), "False/Infeasible");
   put(1, 3, claimsOf("2Gi"));
   EXPECT_EQ(claim("data-db-0-0")["resources"]["requests"]["storage"], "2Gi");
-  // The template returns to its old size. The claim cannot request that size, and needs no change.
+  // The template returns to its old size. The claim cannot go back to that size, so the operator
+  // leaves it unchanged.
   cluster.setClaimStatus("data-db-0-0", infeasible);
   put(1, 3, claimsOf("1Gi"));
   EXPECT_EQ(claim("data-db-0-0")["resources"]["requests"]["storage"], "2Gi");
@@ -94,7 +95,7 @@ TEST_F(GroupVolumes, AMemberIsRecreatedAlthoughItsClaimCannotGrow) {
   EXPECT_EQ(condition("StorageResizing"), "False/NotSupported");
 }
 
-// The claims have 1Gi, the template says 2Gi, and the pod of member 1 has just been deleted.
+// The claims have 1Gi, the template requests 2Gi, and the pod db-0-1 has just been deleted.
 class ExpansionOnRecreate : public GroupVolumes {
  protected:
   void SetUp() override {
@@ -151,7 +152,7 @@ TEST_F(GroupVolumes, ChangeTheirAttributesClassOneMemberAfterAnother) {
   EXPECT_EQ(claim("data-db-0-2")["volumeAttributesClassName"], "fast");
   EXPECT_EQ(status()["volumeClaims"][0]["updated"], 3);
   EXPECT_THAT(takeRemovals(), IsEmpty());
-  // A class that the driver does not have is reported and delays nothing else.
+  // An attributes class that the driver cannot apply is reported as infeasible.
   put(1, 3, claimsOf("1Gi", "none"));
   cluster.setClaimStatus("data-db-0-0", {{"modifyVolumeStatus", {{"status", "Infeasible"}}}});
   settle();
@@ -174,7 +175,7 @@ TEST_F(GroupVolumes, AFileSystemThatGrowsOfflineGetsANewPod) {
   clock.advance(seconds(121));
   settle();
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-0"));
-  // The waiting time starts again with the new pod.
+  // The waiting time starts again for the new pod, so that pod is not deleted as well.
   clock.advance(seconds(121));
   settle();
   EXPECT_THAT(takeRemovals(), IsEmpty());
@@ -187,7 +188,7 @@ TEST_F(GroupVolumes, AFileSystemThatGrowsOfflineGetsANewPod) {
   EXPECT_THAT(takeRemovals(), IsEmpty());
 }
 
-TEST_F(GroupVolumes, NoNeededMemberIsReplacedToGrowItsFileSystem) {
+TEST_F(GroupVolumes, NoPodIsReplacedToGrowItsFileSystemWhileAnotherMemberIsUnready) {
   put(1, 3, claimsOf("1Gi"));
   have("1Gi");
   put(1, 3, claimsOf("2Gi"));
@@ -215,7 +216,8 @@ TEST_F(GroupVolumes, TheVolumeOfAnUnavailableMemberGrows) {
   EXPECT_EQ(claim("data-db-0-0")["resources"]["requests"]["storage"], "1Gi");
 }
 
-// The storage driver lacks the class, or has no resizer. An update may be what fixes that.
+// The claim never changes, because the storage driver lacks the attributes class or has no resizer.
+// An update must still proceed, because it may fix the problem.
 TEST_F(GroupVolumes, AChangeThatNeverCompletesDelaysNoUpdate) {
   put(1, 3, claimsOf("1Gi", "slow"));
   have("1Gi", "slow");
@@ -229,10 +231,11 @@ TEST_F(GroupVolumes, AChangeThatNeverCompletesDelaysNoUpdate) {
   EXPECT_EQ(condition("StorageResizing"), "True/Resizing");
 }
 
-// With whenDeleted Delete, the group owns its claims. The latest policy applies, even if the owner
-// references do not reflect it yet.
+// With `whenDeleted: Delete`, the group owns its claims. After a change to Retain, the claims must
+// be kept, even if their owner references have not been removed yet.
 TEST_F(GroupVolumes, AreKeptIfTheRetentionPolicyChangesDuringHibernation) {
-  // With terminationOrder Unordered there is no finalizer, so the deletion does not wait.
+  // With `terminationOrder: Unordered`, the group has no finalizer, so its deletion does not wait
+  // for the operator.
   for (const auto& [rest, order] : {std::pair("Hibernated", "RoleAware"),
                                     {"Paused", "RoleAware"},
                                     {"Hibernated", "Unordered"},

@@ -1,4 +1,4 @@
-// Groups with stowage-agent: their hooks, revisions and pods.
+// Tests the hooks, revisions and pods of groups that use stowage-agent.
 #include "statefulgroup/render/agent_renderer.h"
 
 #include <gmock/gmock.h>
@@ -24,7 +24,7 @@ constexpr const char* kWithAgent = R"({
   "agent": {"container": "db", "role": {"command": ["sh", "-c", "echo $(role) $$"]},
             "switchover": {"command": ["go"]}}})";
 
-// `change` is an RFC 7386 patch.
+// Returns the group of kWithAgent, changed by the RFC 7386 merge patch `change`.
 kubeapi::StatefulGroup agentGroup(const std::string& change = "{}") {
   Json spec = Json::parse(kWithAgent);
   spec.merge_patch(Json::parse(change));
@@ -43,7 +43,8 @@ Json agentPodSpec(const kubeapi::StatefulGroup& group) {
   return Json::parse(agentPodText(group))["spec"];
 }
 
-// Chooses a revision as an operator with `agent_image` would, and returns its pinned agent image.
+// Chooses a revision as an operator whose agent image is `agent_image` would. Returns the agent
+// image that the revision records.
 std::string pinAfter(RevisionHistory& history, const std::string& change, const char* agent_image) {
   const RevisionChoice choice = chooseRevision(agentGroup(change), history, 0, agent_image);
   if (choice.kind != RevisionChoice::Kind::kCurrent) history.revisions.push_back(*choice.revision);

@@ -10,7 +10,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-// The pod spec that changes start from.
+// Returns the pod spec that each test changes.
 Json basePod() {
   return Json::parse(R"json({
     "tolerations": [{"key": "a", "operator": "Exists"}],
@@ -37,7 +37,7 @@ class Change {
     return {from_group_.meta, names_, from_, {0, 1}, 0, false, 1, 3};
   }
   [[nodiscard]] InPlaceChange change() const { return inPlaceChange(inputs(), to_); }
-  // Returns the pod as the API server would store it, with fields that were not rendered.
+  // Returns the pod as it would be in a cluster, including fields that the operator did not render.
   [[nodiscard]] Json live() const {
     Json pod = Json::parse(renderPod(inputs()));
     pod["metadata"]["uid"] = "p-1";
@@ -242,7 +242,7 @@ TEST(InPlace, OtherResizesNeedANewPod) {
   EXPECT_EQ(field(Change(before, after)), "spec.resources");
 }
 
-TEST(InPlace, EverythingElseNeedsANewPodAndSaysWhy) {
+TEST(InPlace, OtherChangesNeedANewPodAndNameTheChangedField) {
   const auto field = [](const Change& change) { return change.change().recreate_field; };
   EXPECT_EQ(field(changed("/containers/0/command", {"a"})), "spec.containers[main].command");
   EXPECT_EQ(field(changed("/containers/1/env", Json::parse(R"([{"name":"A"}])"))),
@@ -262,11 +262,11 @@ TEST(InPlace, EverythingElseNeedsANewPodAndSaysWhy) {
   EXPECT_EQ(field(Change(specOf(basePod()), after)), "spec.volumes");
   after = specOf(basePod());
   after["topology"]["leaderSpread"] = "Preferred";
-  // leaderSpread does not affect this replica.
+  // leaderSpread affects only the first replica of a shard, so this pod does not change.
   EXPECT_EQ(field(Change(specOf(basePod()), after)), "");
   after["topology"]["failureDomains"] = Json::array();
   EXPECT_EQ(field(Change(specOf(basePod()), after)), "spec.affinity");
-  // These fields should be lists, but are not.
+  // These fields should be lists. A malformed value also needs a new pod.
   EXPECT_EQ(field(changed("/containers/0/env", 5)), "spec.containers[main].env");
   EXPECT_EQ(field(changed("/initContainers", 5)), "spec.initContainers");
   EXPECT_EQ(field(changed("/tolerations", "x")), "spec.tolerations");

@@ -62,7 +62,7 @@ std::vector<std::string> keys(const Json& terms) {
   return keys;
 }
 
-TEST(RenderPod, GoesToTheOperatorsSchedulerUnlessItsTemplateNamesOne) {
+TEST(RenderPod, UsesTheOperatorsSchedulerUnlessTheTemplateNamesOne) {
   const auto schedulerOf = [](const char* spec) {
     const Rendered made(groupFromText(spec));
     const PodInputs inputs{made.group.meta, made.names, made.revision, {0, 0}, 0, false, 1, 3,
@@ -75,8 +75,8 @@ TEST(RenderPod, GoesToTheOperatorsSchedulerUnlessItsTemplateNamesOne) {
             "theirs");
 }
 
-// This annotation would override the autoscaler's protection of local data and budgets
-// (docs/decisions/0022).
+// The operator never adds this annotation, because it would override Cluster Autoscaler's
+// protection of local data and PodDisruptionBudgets (docs/decisions/0022).
 TEST(RenderPod, SafeToEvictIsSetOnlyIfTheTemplateSetsIt) {
   const std::string key = "cluster-autoscaler.kubernetes.io/safe-to-evict";
   const auto annotations = [](const Json& metadata) {
@@ -162,13 +162,15 @@ TEST(RenderPod, SetsVariablesThatScalingDoesNotChange) {
   EXPECT_EQ(env.back(), (Json{{"name", "STOWAGE_SHARD"}, {"value", "mine"}}));
 }
 
-// A pod of a single-shard group has only the placement rules of its shard.
+// Renders the pod for a group with one shard, so that it has no rules for spreading the whole
+// group.
 Rendered singleShard(kubeapi::StatefulGroup group) {
   Rendered rendered(std::move(group));
   rendered.shards = 1;
   return rendered;
 }
 
+// A slot is a set of up to three voters of a shard that must run in different failure domains.
 TEST(RenderPod, QuorumSafeAddsAntiAffinityBetweenPodsOfOneSlot) {
   const Json selector = {
       {"matchLabels",
@@ -188,7 +190,7 @@ TEST(RenderPod, MaxPerDomainIsAnAntiAffinityForOneAndASpreadConstraintForMore) {
   const Json must = {{"maxPerDomain", 1}, {"whenUnsatisfiable", "DoNotSchedule"}};
   Json must_and_safe = must;
   must_and_safe["quorumSafe"] = "Required";
-  // One member per domain is already quorum safe, so no second term is added.
+  // One member per domain already satisfies quorumSafe, so no second term is added.
   EXPECT_THAT(keys(singleShard(groupWith(domain(must_and_safe))).repelled("required")),
               ElementsAre("zone"));
   const Json cap =
@@ -201,7 +203,7 @@ TEST(RenderPod, MaxPerDomainIsAnAntiAffinityForOneAndASpreadConstraintForMore) {
       singleShard(groupWith(domain({{"maxPerDomain", 2}}))).spec()["topologySpreadConstraints"][0];
   EXPECT_EQ(wish["whenUnsatisfiable"], "ScheduleAnyway");
   EXPECT_FALSE(wish.contains("minDomains"));
-  // The user's own soft constraint for that key is kept instead.
+  // If the user has a ScheduleAnyway constraint for the same key, the operator adds none.
   Json both = domain({{"maxPerDomain", 2}});
   both["template"]["spec"]["topologySpreadConstraints"] = Json::array(
       {{{"topologyKey", "zone"}, {"maxSkew", 1}, {"whenUnsatisfiable", "ScheduleAnyway"}}});
