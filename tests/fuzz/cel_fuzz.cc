@@ -1,4 +1,5 @@
-// The scheduler evaluates the selectors of any user who can create a ResourceClaim.
+// Fuzzes CEL device selectors. They are untrusted input, because any user who can create a
+// ResourceClaim can make the scheduler evaluate one.
 #include <algorithm>
 
 #include "cel/device_selector.h"

@@ -26,7 +26,7 @@ using Json = nlohmann::json;
 
 constexpr std::uint64_t kLag = 1000;
 
-// Decoders.
+// The next targets fuzz the agent's decoders and the user's etcd configuration.
 
 void examine(const ClusterStatus& cluster, std::string_view input) {
   const int voters = cluster.list.voters();
@@ -96,7 +96,7 @@ STOWAGE_FUZZ_TARGET(etcd_config) {
     fuzz::broken("what the agent sets is not there", input);
 }
 
-// Hook requests, and the calls to etcd that they cause.
+// The next target fuzzes the operator's hook requests, and checks the resulting calls to etcd.
 
 // A fake etcd that answers with lines of the fuzz input. A hash of the member's URL picks the line.
 class GivenEtcd final : public EtcdApi {
@@ -201,7 +201,7 @@ STOWAGE_FUZZ_TARGET(agent_requests) {
     fuzz::broken("it was promoted for another one", input);
 }
 
-// TokenReviews.
+// The next target fuzzes the API server's response to a TokenReview.
 
 class OneAnswer final : public k8sclient::ApiClient {
  public:

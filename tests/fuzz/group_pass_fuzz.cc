@@ -1,5 +1,6 @@
-// Fuzzes whole reconciliations of a StatefulGroup. The input provides the groups, pods, claims,
-// budgets, Services and revisions, and the responses of the API server and the agents. The
+// Fuzzes whole reconciliations of a StatefulGroup. The input provides the groups, pods,
+// PersistentVolumeClaims, PodDisruptionBudgets, Services and ControllerRevisions. It also selects
+// the responses of the API server and of the agents that handle the hooks in the pods. The
 // reconciler must not crash, must make a bounded number of writes with valid JSON, and must delete
 // and evict with a UID precondition.
 #include <algorithm>
@@ -54,8 +55,8 @@ std::vector<std::shared_ptr<const T>> readAll(const Json& input, Resource resour
   return out;
 }
 
-// Each letter of a string in the input selects the next response. After the last letter, all calls
-// succeed.
+// Reads a string of the fuzz input letter by letter. The fake API server and the fake agents use
+// each letter to select their next response. After the last letter, all calls succeed.
 class Letters {
  public:
   Letters(const Json& input, const char* name) : text_(stringAt(input, name)) {}
@@ -222,9 +223,10 @@ class Sight final : public GroupView {
   const Observed observed_;
 };
 
-// Reads node states and pod roles from the input. In {"sights": {"n1": "f"}}, "f" means fenced, "g"
-// gone, "s" unreachable, and anything else ready. {"roles": {UID: ["leader", 7]}} gives a pod's
-// role and term.
+// Reads node states and pod roles from the input. In {"sights": {"n1": "f"}}, "f" means that the
+// node is fenced (it has the out-of-service taint), "g" that it is deleted, and "s" that it is
+// unreachable. Any other value means that it is ready. {"roles": {UID: ["leader", 7]}} gives a
+// pod's role and term.
 void readSurroundings(const Json& input, Observed& observed) {
   if (const auto nodes = input.find("sights"); nodes != input.end() && nodes->is_object()) {
     for (const auto& [name, state] : nodes->items()) {

@@ -55,7 +55,7 @@ void examine(const kubeapi::Lease& lease, std::string_view input) {
   if (!back || (*back)->holder != lease.holder) fuzz::broken("a lease changed on its way", input);
 }
 
-// Encoding and decoding the group again must give the same spec.
+// A StatefulGroup must have the same spec after it is encoded and decoded again.
 void examine(const kubeapi::StatefulGroup& group, std::string_view input) {
   kubeapi::Decoder<kubeapi::StatefulGroup> decoder;
   const auto back = decoder.object(kubeapi::encodeStatusUpdate(group, group.status));
@@ -65,8 +65,8 @@ void examine(const kubeapi::StatefulGroup& group, std::string_view input) {
   }
 }
 
-// For any timestamps, a pod that is available for 60 seconds is also available for 30, and being
-// available for 0 seconds is the same as being ready.
+// A pod that is available with minReadySeconds 60 must also be available with 30, whatever its
+// timestamps are. With minReadySeconds 0, a pod is available exactly if it is ready.
 void examine(const kubeapi::MemberPod& pod, std::string_view input) {
   const base::WallTime now{std::chrono::hours(490'000)};
   if (kubeapi::isAvailable(pod, 60, now) && !kubeapi::isAvailable(pod, 30, now)) {
@@ -96,8 +96,8 @@ void examine(const kubeapi::ResourceClaim& claim, std::string_view input) {
   kubeapi::JsonOut out(json);
   out.element(
       [&] { encodeAllocation(*claim.allocation, kubeapi::OpaqueParameters::kWritten, out); });
-  // Parameters that only Go can parse are written back unchanged. They must not break out of their
-  // field.
+  // The opaque parameters are written back unchanged, even if only Go's JSON parser accepts them.
+  // They must not be able to close their JSON field and add other fields.
   if (kubeapi::JsonScan::lengthOfValue(json) != json.size()) fuzz::broken("a field leaked", input);
   if (nlohmann::json::accept(input)) examineRaw(json, input);
 }
@@ -210,8 +210,9 @@ STOWAGE_FUZZ_TARGET(quantity) {
     if (text.size() <= 256) fuzz::broken("canonical text is refused", input);
     return;
   }
-  // A text without a suffix loses its format. For example, 2812.5Ki prints as 2880000, which is
-  // read back as decimal.
+  // A quantity that is printed without a suffix can change its format, so compare the texts only if
+  // the formats match. For example, the binary 2812.5Ki prints as 2880000, which is read as
+  // decimal.
   if (second->format() == first->format() && second->toString() != text) {
     fuzz::broken("canonical text is not canonical", input);
   }

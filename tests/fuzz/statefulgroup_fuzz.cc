@@ -1,5 +1,5 @@
-// Fuzzes the objects that the operator reads but that others can create or change: revisions, and
-// the live objects that it compares with its desired state.
+// Fuzzes the objects that the operator reads and that other users can create or change:
+// ControllerRevisions, and the live objects that it compares with its desired state.
 #include <nlohmann/json.hpp>
 
 #include "fuzz/fuzz_target.h"

@@ -1,5 +1,6 @@
-// A program that uses the released API of the client library. Existing code must keep compiling and
-// passing, so only add to this file. client_test.py also includes every header of
+// A program that uses the released API of the client library. Programs written for an earlier
+// release must keep working, so add to this file but do not change its existing code. Before
+// client_test.py compiles the file, it prepends an #include for every header in
 // released_headers.txt.
 #include <cstdlib>
 #include <iostream>

@@ -1,5 +1,5 @@
-// Tests the order, capacity, closing and stopping of BoundedQueue, and that concurrent use loses no
-// value.
+// Tests that BoundedQueue keeps its order and capacity, handles close() and stop requests, and
+// loses no value under concurrent use.
 #include "base/bounded_queue.h"
 
 #include <gtest/gtest.h>

@@ -31,7 +31,7 @@ pid_t logInto(const std::array<int, 2>& pipe, const Work& work) {
   return child;
 }
 
-// This happens when the container runtime hangs and the log pipe fills up.
+// If the container runtime hangs, it stops reading the log, and the pipe fills up.
 TEST(Log, LoggingDoesNotBlockWhenTheReaderHangs) {
   std::array<int, 2> ends{};
   ASSERT_EQ(pipe(ends.data()), 0);

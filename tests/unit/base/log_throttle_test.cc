@@ -21,7 +21,8 @@ TEST(LogThrottle, OtherMessagesAreLogged) {
   const SteadyTime start{seconds(1000)};
   EXPECT_TRUE(repeats.allow("refused", start));
   EXPECT_TRUE(repeats.allow("timed out", start));
-  // Two alternating messages are both suppressed. A failing watch and its list log like this.
+  // Two alternating messages are both suppressed. Messages alternate like this when a watch and the
+  // list that follows it keep failing.
   EXPECT_FALSE(repeats.allow("refused", start + seconds(1)));
   EXPECT_FALSE(repeats.allow("timed out", start + seconds(2)));
 }

@@ -1,4 +1,5 @@
-// Tests which events end a sleep on Wakeup, and that they do not cut later sleeps short.
+// Tests that a notification or a stop request ends Wakeup::sleepUntil(), and does not end later
+// sleeps early.
 #include "base/wakeup.h"
 
 #include <gtest/gtest.h>
@@ -12,8 +13,8 @@ namespace {
 
 using std::chrono::hours;
 
-// A clock that never blocks. It runs a callback during the next sleep, so that one thread can
-// simulate several.
+// A clock that never blocks. It runs a callback during the next sleep, so that a single-threaded
+// test can simulate what other threads do in the meantime.
 class ScriptedClock final : public Clock {
  public:
   [[nodiscard]] SteadyTime now() const override { return {}; }
@@ -61,7 +62,8 @@ TEST(Wakeup, AStopBeforeTheSleepEndsIt) {
   EXPECT_TRUE(clock.last_sleep_was_cut_short);
 }
 
-// Otherwise the other threads would busy-loop until the stopped thread gets CPU time.
+// If one thread's stop request also ended the sleeps of other threads, they would busy-loop until
+// the stopped thread gets CPU time and returns.
 TEST(Wakeup, OtherThreadsCanSleepBeforeAStoppedSleeperReturns) {
   ScriptedClock clock;
   Wakeup wakeup(clock);

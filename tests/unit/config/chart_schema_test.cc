@@ -1,6 +1,7 @@
-// Turns the description of the configuration into JSON Schema, which scripts/chart_values.py copies
-// into the chart. After changing a reader, run this test with STOWAGE_UPDATE_GOLDEN=1, and then
-// `make docs`. tests/chart/config_schema_test.py compares Helm's answers with the scheduler's.
+// Generates a JSON Schema from the fields that the scheduler's configuration parser reads.
+// scripts/chart_values.py copies the schema into the Helm chart. After changing the parser, run
+// this test with STOWAGE_UPDATE_GOLDEN=1, and then `make docs`. tests/chart/config_schema_test.py
+// checks that Helm and the scheduler agree on which configurations are valid.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
@@ -38,7 +39,7 @@ std::string inAnyLetterCase(const std::string& pattern) {
   return result;
 }
 
-// The reader treats null like an absent field.
+// The configuration parser treats null like an absent field, so optional fields may be null.
 Schema ofType(const char* type, const FieldDescription& field) {
   return {{"type", field.is_required ? Schema(type) : Schema::array({type, "null"})}};
 }
@@ -87,7 +88,8 @@ void addRulesForArgs(const FieldDescription& entry, Schema& schema) {
 }
 
 Schema withFields(Schema schema, const FieldDescription& object) {
-  // An object without fields is parsed by another reader, which provides its own description.
+  // If an object has no described fields, another parser reads it and describes it separately. The
+  // `args` of a plugin are such an object.
   if (object.fields.empty()) return schema;
   if (object.fields.front().name == FieldDescription::kAnyKey) {
     schema["additionalProperties"] = schemaOf(object.fields.front());
@@ -141,7 +143,7 @@ Schema schemaOf(const FieldDescription& field) {
   return Schema::object();
 }
 
-// A schema without fields takes one line, which keeps the file short.
+// Prints a short schema, or one without nested objects, on a single line to keep the file short.
 std::string schemaText(const Schema& schema, std::size_t depth = 0) {
   std::string line = schema.dump();
   constexpr std::size_t kShortLine = 120;
@@ -158,7 +160,7 @@ std::string schemaText(const Schema& schema, std::size_t depth = 0) {
 TEST(ChartSchema, IsUpToDateWithTheReader) {
   FieldDescription root;
   describeSchedulerConfig(scheduling::pluginCatalogue(), root);
-  // The chart supplies these two.
+  // The chart sets apiVersion and kind, so users may omit them.
   root.field("apiVersion").is_required = root.field("kind").is_required = false;
   auto& plugins = root.field("profiles").field("pluginConfig").args_of_plugins;
   const auto packing = std::ranges::find(plugins, "Packing", &FieldDescription::name);

@@ -70,7 +70,7 @@ TEST(ExtenderConfig, IsWrittenAsItWasRead) {
   EXPECT_EQ(again->extenders, config->extenders);
 }
 
-TEST(ExtenderConfig, AZeroTimeoutIsTheDefault) {
+TEST(ExtenderConfig, AZeroTimeoutIsReplacedByTheDefault) {
   const auto config = load("extenders:\n- {urlPrefix: http://a, httpTimeout: 0s}\n");
   ASSERT_TRUE(config.has_value());
   EXPECT_EQ(config->extenders[0].http_timeout, std::chrono::seconds(5));

@@ -110,8 +110,8 @@ TEST(FeatureGates, AValueIsTrueOrFalse) {
 }
 
 // Kubernetes 1.36 allows turning this gate off, and 1.37 does not. The API server's version can
-// change while the scheduler runs.
-TEST(FeatureGates, AValueThatSomeVersionRefusesIsIgnoredThere) {
+// change while the scheduler runs, so the scheduler must be able to ignore the value.
+TEST(FeatureGates, AValueIsIgnoredInVersionsThatLockTheGate) {
   const FeatureGates typed = gates("HostnameOverride=false");
   EXPECT_TRUE(typed.check(36).ok());
   EXPECT_EQ(typed.check(37).message(),
@@ -123,7 +123,7 @@ TEST(FeatureGates, AValueThatSomeVersionRefusesIsIgnoredThere) {
 
 // The expected messages come from kube-scheduler 1.36.3 and 1.37.3, which refuse to start with
 // these gates.
-TEST(FeatureGates, AGateNeedsThoseThatItDependsOn) {
+TEST(FeatureGates, AnEnabledGateIsRefusedIfItsDependencyIsDisabled) {
   const FeatureGates typed = gates("PodLevelResources=false");
   EXPECT_TRUE(typed.check(35).ok());
   EXPECT_EQ(typed.check(36).message(),
@@ -164,7 +164,7 @@ TEST(FeatureGates, GatesOfUnimplementedFeaturesHaveNoEffect) {
   EXPECT_THAT(gates("VolumeAttributesClass=false").ignored(35), ::testing::SizeIs(1));
 }
 
-TEST(FeatureGates, AGateThatSomeVersionLacksIsIgnoredThere) {
+TEST(FeatureGates, AGateIsIgnoredInVersionsThatDoNotHaveIt) {
   const FeatureGates typed = gates("SchedulerQueueingHints=true");
   EXPECT_THAT(typed.ignored(36), IsEmpty());
   EXPECT_THAT(typed.ignored(37),

@@ -76,7 +76,7 @@ TEST(GoDuration, IsWrittenAsGoWritesIt) {
 RC_GTEST_PROP(GoDuration, WrittenAndReadBackIsTheSame, (std::int64_t count)) {
   const auto back = parseGoDuration(formatGoDuration(base::Duration(count)));
   RC_ASSERT(back.has_value());
-  // Go's own parser goes through a double for the fraction; whole nanoseconds survive.
+  // Like Go, the parser computes the fraction with a double, which must not lose a nanosecond.
   RC_ASSERT(back->count() == count);
 }
 

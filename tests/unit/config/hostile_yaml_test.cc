@@ -73,7 +73,7 @@ TEST(HostileYaml, OnlyTheFirstErrorsAreShownAndTheRestAreCounted) {
   EXPECT_LT(problem.size(), 10'000U);
 }
 
-TEST(HostileYaml, WhatIsNotOneObjectIsRefused) {
+TEST(HostileYaml, AFileThatIsNotOneValidYamlObjectIsRefused) {
   const std::pair<std::string, const char*> cases[] = {
       {"", "s.yaml: the file is empty"},
       {"# nothing\n", "s.yaml: the file is empty"},

@@ -1,4 +1,4 @@
-// Every argument of every plugin is read, validated and written back.
+// Tests that the arguments of the plugins are read, validated and written back.
 #include "config/plugin_args.h"
 
 #include <gmock/gmock.h>
@@ -39,7 +39,7 @@ base::Result<SchedulerConfig> loadArgs(const std::string& plugin, const std::str
       "s.yaml");
 }
 
-TEST(PluginArgs, PackingConsolidatesUnlessItIsToldToPack) {
+TEST(PluginArgs, PackingModeDefaultsToConsolidateAndCanBeSetToPack) {
   const auto unset = loadArgs("Packing", "{}");
   ASSERT_TRUE(unset.has_value()) << unset.error().message();
   EXPECT_EQ(unset->profiles[0].args.get<PackingArgs>().mode, placement::PackingMode::kConsolidate);
@@ -48,7 +48,7 @@ TEST(PluginArgs, PackingConsolidatesUnlessItIsToldToPack) {
   EXPECT_EQ(pack->profiles[0].args.get<PackingArgs>().mode, placement::PackingMode::kPack);
 }
 
-TEST(PluginArgs, PackingTakesPricesAndWritesThemAgain) {
+TEST(PluginArgs, PackingPricesAreReadAndWrittenBack) {
   const auto config = loadArgs("Packing",
                                "{spreadReplicas: false, resourceWeights: {example.com/fpga: 8}, "
                                "instanceTypePrices: {m5.large: 0.096}}");
@@ -122,7 +122,7 @@ TEST(PluginArgs, ConsistentHashAcceptsItsKeyAndLoadLimit) {
   EXPECT_EQ(again->profiles[0].args.get<ConsistentHashArgs>().label, "model");
 }
 
-TEST(PluginArgs, ConsistentHashRefusesWhatHasNoEffect) {
+TEST(PluginArgs, ConsistentHashRefusesInvalidAndUnusedArgs) {
   const std::vector<std::pair<std::string, std::string>> cases = {
       {"{key: Label}", "label: is missing"},
       {"{label: model}", "label: has no effect with key Owner"},
@@ -173,7 +173,7 @@ TEST(PluginArgs, AStrategyMayNameAResourceTwice) {
               ElementsAre(ResourceSpec{"cpu", 1}, ResourceSpec{"cpu", 1}));
 }
 
-TEST(PluginArgs, AnAddedAffinityIsTaken) {
+TEST(PluginArgs, AddedAffinityIsReadWithRequiredAndPreferredTerms) {
   const auto config = loadArgs(
       "NodeAffinity",
       "{addedAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: "
@@ -459,7 +459,7 @@ const BadArgs kBadArgs[] = {
     {"Packing", "[]", "args: is a list; give a map"},
 };
 
-TEST(PluginArgs, BadArgsAreNamed) {
+TEST(PluginArgs, ErrorsNameTheInvalidArgument) {
   for (const BadArgs& c : kBadArgs) {
     const auto config = loadArgs(c.plugin, c.args);
     ASSERT_FALSE(config.has_value()) << c.plugin << " " << c.args;
@@ -467,7 +467,7 @@ TEST(PluginArgs, BadArgsAreNamed) {
   }
 }
 
-TEST(PluginArgs, OnePluginIsConfiguredOnce) {
+TEST(PluginArgs, ConfiguringAPluginTwiceIsAnError) {
   const auto config = loadSchedulerConfig(
       withHeader("profiles:\n- pluginConfig: [{name: Packing}, {name: Packing}]"), "s.yaml");
   ASSERT_FALSE(config.has_value());

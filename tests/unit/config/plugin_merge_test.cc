@@ -144,8 +144,9 @@ TEST(PluginMerge, AProfileWithoutPluginsUsesPacking) {
       loadPlugins("{}")->profiles[0].args.get<scheduling::PodTopologySpreadArgs>().system_defaults);
 }
 
-// The order matters because /configz is compared with that of the cluster's kube-scheduler.
-TEST(PluginMerge, PluginsAreListedInTheOrderOfTheVersion) {
+// The order matters because Stowage's /configz is compared with the /configz of the cluster's
+// kube-scheduler.
+TEST(PluginMerge, PluginOrderMatchesTheKubeSchedulerVersion) {
   const auto listed = [](int minor, const std::string& plugins, ExtensionPoint point) {
     auto config = loadPlugins(plugins);
     Profile& profile = config->profiles.at(0);

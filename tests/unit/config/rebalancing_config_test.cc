@@ -33,7 +33,7 @@ startFirst: {enabled: true, drainTimeout: 30m, maxStartingPods: 2}
 hotNodes: {enabled: true, cpuPercent: 70}
 )";
 
-TEST(GangsConfigTest, IsWrittenAsItIsReadAndRefusesWhatHasNoEffect) {
+TEST(GangsConfigTest, SurvivesARoundTripAndRefusesInvalidSettings) {
   const auto config = load("gangs: {holdForFirstAfter: 5m, evictBelowMinimumAfter: 1h}");
   const GangsConfig again =
       loadSchedulerConfig(schedulerConfigYaml(config.value()), "s.yaml").value().gangs;
@@ -73,7 +73,7 @@ TEST(RebalancingConfigTest, AWindowGoesPastMidnightAndFollowsSummerTime) {
     EXPECT_EQ(settings.inWindow(base::parseTime(time).value_or(base::WallTime())), open) << time;
 }
 
-TEST(RebalancingConfigTest, NamesWhatIsWrong) {
+TEST(RebalancingConfigTest, InvalidSettingsAreRefusedWithAdvice) {
   for (const auto& [field, advice] :
        {std::pair("mode: enabled", "give Disabled, DryRun or Enabled"),
         {"interval: 0s", "give 1s to 8760h"},

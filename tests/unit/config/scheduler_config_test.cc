@@ -44,7 +44,7 @@ TEST(SchedulerConfig, AFileWithNothingInItMeansTheDefaults) {
   EXPECT_EQ(schedulerConfigYaml(config), defaultSchedulerConfigYaml());
 }
 
-TEST(SchedulerConfig, EveryScalarOfTheFileIsTaken) {
+TEST(SchedulerConfig, ReadsTheScalarFields) {
   const SchedulerConfig config = load(withHeader(R"(
 parallelism: 4
 percentageOfNodesToScore: 50
@@ -166,7 +166,7 @@ std::vector<BadCase> badFields() {
   };
 }
 
-TEST(SchedulerConfig, EveryMistakeIsNamedWithItsPlaceAndWhatToDo) {
+TEST(SchedulerConfig, ErrorsGiveThePositionTheFieldAndAdvice) {
   for (const BadCase& c : badFields()) {
     EXPECT_EQ(problemOf(withHeader(c.body)), c.want) << c.name;
   }
@@ -180,7 +180,7 @@ TEST(SchedulerConfig, AllMistakesAreShownInTheOrderOfTheFile) {
       "s.yaml:4:14: parallelism: is -1; give 1 to 2147483647");
 }
 
-TEST(SchedulerConfig, AFileWithoutVersionAndKindSaysWhatToWrite) {
+TEST(SchedulerConfig, ErrorsForMissingApiVersionAndKindGiveTheExpectedValues) {
   EXPECT_EQ(problemOf("parallelism: 1\n"),
             "s.yaml:1:1: apiVersion: is missing; give kubescheduler.config.k8s.io/v1\n"
             "s.yaml:1:1: kind: is missing; give KubeSchedulerConfiguration");
@@ -206,7 +206,7 @@ TEST(SchedulerConfig, FlagsWinOverTheFile) {
   EXPECT_EQ(config.leader_election.resource_namespace, "n");
 }
 
-TEST(SchedulerConfig, TheNameFlagCannotNameSeveralProfilesAtOnce) {
+TEST(SchedulerConfig, TheSchedulerNameFlagMustMatchOneOfSeveralProfiles) {
   const std::string file = withHeader("profiles: [{schedulerName: a}, {schedulerName: b}]\n");
   EXPECT_EQ(problemOf(file, {.scheduler_name = "b"}), "");
   EXPECT_THAT(problemOf(file, {.scheduler_name = "c"}),
@@ -277,7 +277,7 @@ TEST(SchedulerConfig, AProfileHasAYieldPeriod) {
   EXPECT_EQ(load(withHeader("")).profiles[0].yield_period, std::nullopt);
 }
 
-TEST(SchedulerConfig, WhatIsWrittenReadsBackToTheSame) {
+TEST(SchedulerConfig, AConfigurationSurvivesARoundTripThroughYaml) {
   const SchedulerConfig config = load(withHeader(R"(
 clientConnection: {qps: 7.25, burst: 3, kubeconfig: "a \"b\"\n\u00e9"}
 leaderElection: {leaseDuration: 1m1.5s, resourceNamespace: x}

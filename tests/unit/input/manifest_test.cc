@@ -1,5 +1,5 @@
-// Tests that reading a manifest adds what admission and controllers would add, and which notes it
-// produces.
+// Tests that the pods read from a manifest get the fields that admission plugins and controllers
+// would add in a cluster. Also tests the notes that the reader produces for the user.
 #include "input/manifests/manifest.h"
 
 #include <fmt/format.h>
@@ -115,12 +115,12 @@ class Applied : public ::testing::Test {
   Manifest manifest;
 };
 
-TEST_F(Applied, LimitsOfThePodBecomeRequestsUnlessItsContainersHaveSome) {
+TEST_F(Applied, PodLevelLimitsBecomeRequestsUnlessContainersHaveRequests) {
   EXPECT_EQ(milliCpu(podWith("resources: {limits: {cpu: 30}}, " + containers(""))), 30'000);
   EXPECT_EQ(milliCpu(podWith("resources: {limits: {cpu: 30}}, " + containers())), 1000);
 }
 
-TEST_F(Applied, ASparkApplicationHasItsExecutorsWithTheirSizes) {
+TEST_F(Applied, ASparkApplicationCreatesADriverAndExecutorsWithRequests) {
   const auto spark = [](const std::string& executor) {
     return object("sparkoperator.k8s.io/v1beta2 SparkApplication", "pi",
                   "spec: {driver: {coreRequest: 500m}, executor: {" + executor + "}}");
@@ -195,7 +195,8 @@ TEST_F(Applied, ARuntimeClassAddsOverheadSelectorAndTolerations) {
   EXPECT_THAT(
       whyNot(podWith("runtimeClassName: kata, nodeSelector: {vm: none}, " + containers()) + kata),
       HasSubstr("selects nodes with vm=kata"));
-  // A DaemonSet's controller does not know the class, and creates pods for the other nodes.
+  // The DaemonSet controller ignores the node selector of the RuntimeClass. It therefore also
+  // creates pods for n1 and n2, where they cannot run.
   const std::string daemon = templateOf("runtimeClassName: kata, " + containers());
   EXPECT_EQ(ask(object("apps/v1 DaemonSet", "d", "spec: {" + daemon + "}") + kata).unplaced, 2U);
   EXPECT_EQ(ask(pod).unplaced, 0U);
@@ -309,7 +310,7 @@ TEST_F(Applied, AnAutoscalerRaisesTheReplicas) {
   EXPECT_EQ(ask(deployment(0) + scaler).pods.size(), 0U);
 }
 
-TEST_F(Applied, MistakesAreNamed) {
+TEST_F(Applied, ReportsMisspeltFieldsAndOutdatedApiVersions) {
   ask(podWith("nodeselector: {a: b}, " + containers("request: {cpu: 9}")));
   EXPECT_THAT(manifest.notes, Contains(HasSubstr("nodeselector, containers[0].resources.request")));
   ask(object("apps/v1beta2 Deployment", "web", "spec: {replica: 3, " + templateOf() + "}"));
@@ -321,7 +322,7 @@ TEST_F(Applied, MistakesAreNamed) {
               HasSubstr("Pod: the pod has no containers"));
 }
 
-TEST_F(Applied, AQuotaGetsANoteInItsNamespace) {
+TEST_F(Applied, OnlyAResourceQuotaInTheWorkloadsNamespaceCausesANote) {
   ask(deployment(1) + object("v1 ResourceQuota", "q", "spec: {}") +
       object("v1 ResourceQuota", "r, namespace: other", "spec: {}"));
   EXPECT_THAT(manifest.notes, ElementsAre(HasSubstr("ResourceQuota default/q may refuse")));
@@ -356,7 +357,7 @@ TEST_F(Applied, AManifestReplacesItsOwnRunningPods) {
             2U);
 }
 
-TEST_F(Applied, CountedCopiesDoNotPreemptEachOther) {
+TEST_F(Applied, CountingHowManyMoreCopiesFitIgnoresPreemption) {
   const planning::Fit found =
       ask(deployment(1) +
           deployment(1, "priorityClassName: system-node-critical, " + containers(), "api"));
@@ -377,7 +378,7 @@ TEST_F(Applied, OtherKindsWithTemplatesAreSimulated) {
   }
 }
 
-TEST_F(Applied, EveryKindThatMayMakePodsIsNamed) {
+TEST_F(Applied, ReportsUnsupportedKindsThatMayCreatePods) {
   const std::string others =
       object("example.test/v1 Cluster", "orders", "spec: {instances: 3}") +
       object("example.test/v1 JobTemplate", "t", "spec: {" + templateOf() + "}") +

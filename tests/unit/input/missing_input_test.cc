@@ -1,4 +1,6 @@
-// Tests how gaps in a saved cluster are detected, and how they affect the answer.
+// Tests how objects that are missing from a cluster dump are detected. Each such gap has one of
+// three effects on the analysis of the dump: it only adds a note (kNote), it leaves the affected
+// nodes unchanged (kKeepsNodes), or it prevents any result (kNoAnswer).
 #include "input/missing_input.h"
 
 #include <fmt/format.h>
@@ -37,8 +39,8 @@ std::string savedPod(std::string_view ns, std::string_view spec = R"("nodeName":
                      meta, spec);
 }
 
-// Reads a saved cluster with one node, one pod and no PodDisruptionBudgets. `files` adds files or
-// replaces these.
+// Reads a saved cluster with one node, one pod and no PodDisruptionBudgets. The entries of `files`
+// add files or replace the default ones.
 snapshot::Snapshot savedCluster(SavedFiles files) {
   files.try_emplace("nodes.json", savedList("Node", R"({"metadata":{"name":"n1"}})"));
   files.try_emplace("pods.json", savedPod("shop"));
@@ -196,7 +198,7 @@ TEST(MissingInput, ABrokenFileBlocksTheAnswerOnlyIfItHoldsEssentialObjects) {
               ElementsAre(isGap(GapEffect::kNote, "skipped 2 files")));
 }
 
-TEST(MissingInput, ADumpThatEndsInALogIsReadUpToThere) {
+TEST(MissingInput, ADumpThatEndsInsideALogIsReportedAsTruncated) {
   for (const std::string& objects :
        {savedList("Node", R"({"metadata":{"name":"n1"}})"),
         std::string("items:\n- metadata: {name: n1}\nkind: NodeList\n")}) {
@@ -209,7 +211,7 @@ TEST(MissingInput, ADumpThatEndsInALogIsReadUpToThere) {
   }
 }
 
-TEST(MissingInput, APodThatCannotBeDecodedKeepsItsNode) {
+TEST(MissingInput, TheNodeOfAnUndecodablePodIsLeftUnchanged) {
   const auto with = [](const std::string& object) { return gapsOf({{"bad.json", object}}); };
   const auto gaps = with(savedPod("bank", R"("nodeName":"n1","priority":"high")"));
   ASSERT_THAT(gaps, ElementsAre(isGap(GapEffect::kKeepsNodes, "bad.json:1: Pod: spec.priority")));
@@ -224,7 +226,7 @@ TEST(MissingInput, APodThatCannotBeDecodedKeepsItsNode) {
   }
 }
 
-TEST(MissingInput, OneNoteNamesTheReferencesThatWereNotRead) {
+TEST(MissingInput, OneNoteListsAllReferencedObjectsThatAreMissing) {
   const std::string volume =
       R"("volumes":[{"name":"v","persistentVolumeClaim":{"claimName":"c"}}])";
   const std::string owned = R"("name":"p","ownerReferences":[{"apiVersion":"apps/v1",)"
@@ -247,7 +249,7 @@ TEST(MissingInput, OneNoteNamesTheReferencesThatWereNotRead) {
   EXPECT_THAT(gapsOf(files), IsEmpty());
 }
 
-TEST(MissingInput, NotesNameUnreadNodesAndOddKinds) {
+TEST(MissingInput, NotesReportMissingNodesAndMisspeltOrMissingKinds) {
   EXPECT_THAT(gapsOf({{"a.json", savedPod("bank", R"("nodeName":"n2")")},
                       {"b.yaml", "kind: Nodes\nmetadata: {name: n3}\nstatus: {allocatable: {}}"},
                       {"c.yaml", "metadata: {name: x}"}}),

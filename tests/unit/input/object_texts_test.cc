@@ -153,7 +153,7 @@ TEST(ObjectTexts, MergesAndTypesValuesAsKubectlDoes) {
   }
 }
 
-TEST(ObjectTexts, NamesWhatIsWrong) {
+TEST(ObjectTexts, ErrorsDescribeMalformedOrTruncatedInput) {
   const std::string cut = "apiVersion: v1\nitems:\n- kind: Pod\n  metadata:\n    name: a\n";
   std::string tar(512, '\0');
   tar.replace(0, 4, "dump").replace(257, 5, "ustar");
@@ -196,7 +196,7 @@ TEST(ObjectTexts, RefusesWhatIsBeyondTheLimits) {
   for (const auto& [text, says] : table) EXPECT_THAT(objectsOfText(text).error, HasSubstr(says));
 }
 
-TEST(InputFiles, ReadsFoldersAsItsOptionsSay) {
+TEST(InputFiles, OptionsControlRecursionAndSkippingOfUnrelatedFiles) {
   const ScratchFolder folder({{"a.yaml", "kind: A"},
                               {"b.json.gz", gzipped(R"({"kind": "B"})")},
                               {"empty.yml", "\n"},

@@ -52,7 +52,7 @@ TEST(PriceList, TakesTheOnDemandAndTheSpotPriceOfAnExport) {
   }
 }
 
-TEST(PriceList, NamesTheLineOfWhatIsAmbiguousOrWrong) {
+TEST(PriceList, ErrorsNameTheAmbiguousOrInvalidLine) {
   for (const auto& [text, message] : std::vector<std::pair<const char*, const char*>>{
            {"instanceType;price\na;1,204",
             "line 2: the separator in 1,204 could be a decimal or a thousands separator"},

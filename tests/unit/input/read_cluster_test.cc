@@ -141,7 +141,7 @@ void expectBothObjects(const Read& read) {
   EXPECT_EQ(read.report.bad, 0U);
 }
 
-TEST(ReadCluster, TakesWhatKubectlPrintsHoweverItWasSaved) {
+TEST(ReadCluster, ReadsKubectlOutputInUtf8OrUtf16WithAnyLineEnding) {
   for (const std::string_view text : {kJson, kYaml}) {
     expectBothObjects(read(text));
     expectBothObjects(read("\n\n" + std::string(text)));
@@ -152,7 +152,7 @@ TEST(ReadCluster, TakesWhatKubectlPrintsHoweverItWasSaved) {
   }
 }
 
-TEST(ReadCluster, TakesSeveralTextsInOneFile) {
+TEST(ReadCluster, ReadsSeveralDocumentsFromOneFile) {
   const std::string node = R"({"kind":"Node","apiVersion":"v1","metadata":{"name":"n2"}})";
   const std::string json(kJson);
   for (const std::string& text : {json + node, node + "\n" + json, "[" + json + "," + node + "]"}) {
@@ -169,7 +169,7 @@ TEST(ReadCluster, TakesSeveralTextsInOneFile) {
   EXPECT_EQ(yaml.objects.all<kubeapi::Node>().size(), 3U);
 }
 
-TEST(ReadCluster, TakesListsOfTheApiServerWhoseItemsHaveNoKind) {
+TEST(ReadCluster, ReadsApiServerListsWhoseItemsHaveNoKind) {
   const Read raw = read(R"({"kind":"PodDisruptionBudgetList","apiVersion":"policy/v1",)"
                         R"("metadata":{"resourceVersion":"7"},"items":[{"metadata":)"
                         R"({"name":"b","namespace":"a"},"status":{"disruptionsAllowed":2}}]})");
@@ -180,7 +180,7 @@ TEST(ReadCluster, TakesListsOfTheApiServerWhoseItemsHaveNoKind) {
   EXPECT_TRUE(read(R"({"kind":"PodList","apiVersion":"v1","items":null})").status.ok());
 }
 
-TEST(ReadCluster, GivesManifestsWhatTheApiServerWouldAdd) {
+TEST(ReadCluster, AManifestGetsTheDefaultNamespaceAndAUid) {
   const Read manifest = read("kind: Pod\napiVersion: v1\nmetadata: {name: p}\nspec: {}\n");
   ASSERT_TRUE(manifest.status.ok()) << manifest.status.message();
   const auto pod = manifest.objects.find<kubeapi::Pod>("default", "p");
@@ -219,8 +219,9 @@ TEST(ReadCluster, NamesTheLineThatIsNotKubectlOutput) {
   }
 }
 
-// Unlike a string, a file is read in parts, and each part may move the text in memory.
-TEST(ReadCluster, SaysThatAFileIsCutOffWhereverItEnds) {
+// Unlike a string, a file is read in chunks, and reading a chunk may move the buffered text in
+// memory.
+TEST(ReadCluster, ReportsAFileThatIsTruncatedAtAnyByte) {
   const std::string_view whole = kJson.substr(0, kJson.rfind('}'));
   for (std::size_t size = 1; size <= whole.size(); ++size) {
     std::string_view rest = whole.substr(0, size);
@@ -260,7 +261,7 @@ TEST(ReadCluster, FindsTheKindsThatAreMissingOrMisspelt) {
   EXPECT_EQ(odd.report.first_without_kind, "all.txt:14");
 }
 
-TEST(ReadCluster, ReportsABrokenObjectAndTakesTheOthers) {
+TEST(ReadCluster, ReportsABrokenObjectAndReadsTheOthers) {
   const Read some = read(R"({"kind":"List","apiVersion":"v1","items":[)"
                          "\n"
                          R"({"kind":"Pod","apiVersion":"v1","metadata":{"name":"a"},"spec":7},)"
@@ -312,7 +313,7 @@ TEST(ReadCluster, ReadsFilesLargerThanItsBuffer) {
   std::filesystem::remove_all(folder);
 }
 
-TEST(ApiResources, AreNotTakenForObjects) {
+TEST(ApiResources, DiscoveryEntriesAreNotReadAsObjects) {
   snapshot::ClusterObjects objects;
   ClusterReader reader(objects);
   ASSERT_TRUE(

@@ -95,7 +95,8 @@ class LiveScheduler {
   int pods_ = 0;
 };
 
-// Counts how many of the next pods get another node in the simulation than in the scheduler.
+// Schedules 100 new pods in both the simulation and the scheduler, and returns how many of them are
+// placed on different nodes.
 int differences(LiveScheduler& scheduler, const snapshot::Snapshot& snapshot) {
   simulation::VirtualCluster simulated(snapshot.objects, simulation::optionsFor(snapshot, nullptr));
   simulated.schedule();
@@ -109,7 +110,7 @@ int differences(LiveScheduler& scheduler, const snapshot::Snapshot& snapshot) {
   return differing;
 }
 
-TEST(SchedulerSnapshot, ASimulationOfItDecidesAsTheSchedulerDoes) {
+TEST(SchedulerSnapshot, ASimulationPlacesPodsOnTheSameNodesAsTheScheduler) {
   for (const char* policy : {"consolidate", "pack", "kube-scheduler"}) {
     for (std::uint64_t seed = 1; seed <= 3; ++seed) {
       LiveScheduler scheduler(policy, seed);
@@ -119,7 +120,7 @@ TEST(SchedulerSnapshot, ASimulationOfItDecidesAsTheSchedulerDoes) {
   }
 }
 
-TEST(SchedulerSnapshot, DecisionsDifferWithoutTheRememberedArrivalsOrFailures) {
+TEST(SchedulerSnapshot, PlacementsDifferWithoutTheHistoryOfRecentOrFailedPods) {
   for (const bool without_arrivals : {true, false}) {
     int differing = 0;
     for (std::uint64_t seed = 1; seed <= 3; ++seed) {
@@ -164,7 +165,7 @@ TEST(SchedulerSnapshot, KeepsTheVersionAndTheGates) {
   EXPECT_EQ(read.taken, written.taken);
 }
 
-TEST(SchedulerSnapshot, KeepsBothVersionsOfAServerThatEmulatesOne) {
+TEST(SchedulerSnapshot, KeepsTheBinaryAndEmulatedVersionsOfTheApiServer) {
   for (const int emulated : {35, 36}) {
     snapshot::Snapshot written;
     written.features = config::FeatureGates().features(emulated, emulated + 1);
@@ -189,7 +190,7 @@ TEST(SchedulerSnapshot, KeepsFailureRecordsAndAvoidedNodes) {
   EXPECT_TRUE(read.memory.failures[0].nodes.at(0).beside_success);
 }
 
-TEST(SchedulerSnapshot, HasWaitingPodsOfOtherSchedulersButNoNodeThatOnlyTheInformerKnows) {
+TEST(SchedulerSnapshot, AddsPendingPodsButNotNodesFromTheInformers) {
   testing::SchedulerHarness live;
   live.add(makeNode("a").cpu("4").memory("8Gi").build());
   live.add(makePod("assumed").cpu("1").build());

@@ -73,7 +73,8 @@ TEST(DecodeStatefulGroup, ErrorsNameTheField) {
             "spec.template: expected an object");
 }
 
-// A newer operator may have written such a status before it was rolled back.
+// After a downgrade, the operator may find a status that a newer version wrote and that it cannot
+// decode.
 TEST(DecodeStatefulGroup, AnUnreadableStatusIsTreatedAsEmpty) {
   std::string json = groupWith("");
   json.insert(json.size() - 1, R"(,"status":{"currentRevision":"db-1","shards":"many"})");

@@ -158,8 +158,8 @@ TEST(DecodeVolumeAttachment, ReadsPersistentVolumeAndInlineSources) {
   EXPECT_EQ(*inlined->inline_source, (VolumeSource{"csi", "d", "h", false}));
 }
 
-// Covers the kinds of fields that only storage objects have. decode_hostile_test.cc covers the
-// others.
+// This test covers the field types that only storage objects have. decode_hostile_test.cc covers
+// all other field types.
 TEST(DecodeStorage, WrongTypesAreErrorsThatNameTheirField) {
   Decoder<PersistentVolume> volumes;
   for (const char* json : {R"({"metadata":{"name":"a"},"spec":{"capacity":{"storage":"x"}}})",

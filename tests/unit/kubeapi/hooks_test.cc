@@ -13,7 +13,7 @@ TEST(Hooks, RequestsAreReadAsTheyWereWritten) {
   EXPECT_EQ(request->pod_uid, "u1");
 }
 
-TEST(Hooks, AListOfShardsNeverMakesARequestTooLong) {
+TEST(Hooks, ARequestWithManyShardsStaysWithinTheSizeLimit) {
   Request sent{"id", "db-0-1", "u1"};
   sent.other_shards.assign(255,
                            {std::string(63, 'p'), std::string(195, 'h'), "10.0.0.1", "leader"});
@@ -42,8 +42,8 @@ TEST(Hooks, RequestsNameThePeersAndTheLeader) {
   }
 }
 
-// If a member's pod no longer exists, the operator sends the leave request for it to another
-// member.
+// If a member's pod no longer exists, the operator sends that member's leave request to another
+// member. The request then has no pod UID.
 TEST(Hooks, ARequestMayOmitThePodUid) {
   const auto request = decodeRequest(encodeRequest({"u1/Replace", "db-0-1", ""}));
   ASSERT_TRUE(request.has_value()) << request.error().message();

@@ -43,7 +43,7 @@ TEST(PodRequests, SumOverContainersRoundsOnceAtTheEnd) {
   EXPECT_THAT(specAmounts(makePod("a").memory("1500m")), ElementsAre(Amount("memory", 2)));
 }
 
-TEST(PodRequests, PlainInitContainersCountByTheirPeak) {
+TEST(PodRequests, UsesTheLargestInitContainerRequestIfItExceedsTheContainers) {
   EXPECT_THAT(specAmounts(makePod("a")
                               .cpu("1")
                               .memory("2Mi")
@@ -55,8 +55,9 @@ TEST(PodRequests, PlainInitContainersCountByTheirPeak) {
 }
 
 TEST(PodRequests, SidecarsAddToContainersAndToLaterInitContainers) {
-  // The request is the larger of the running containers (1 + 2 = 3) and the init peak. That peak is
-  // 4 for the init container before the sidecar, and 2 + 3 = 5 for the one after it.
+  // The container and the sidecar need 1 + 2 = 3 CPUs, but both pods need more during
+  // initialization. An init container before the sidecar runs alone and needs 4. An init container
+  // after the sidecar runs together with it, so they need 2 + 3 = 5.
   EXPECT_THAT(
       specAmounts(makePod("a").cpu("1").initContainer("early").cpu("4").sidecar("s").cpu("2")),
       ElementsAre(Amount("cpu", 4000)));
@@ -67,7 +68,7 @@ TEST(PodRequests, SidecarsAddToContainersAndToLaterInitContainers) {
               ElementsAre(Amount("cpu", 7000)));
 }
 
-TEST(PodRequests, PodLevelReplacesContainersForItsResourcesOnly) {
+TEST(PodRequests, PodLevelRequestsOverrideOnlyTheSupportedResourcesTheySet) {
   EXPECT_THAT(specAmounts(makePod("a")
                               .cpu("1")
                               .memory("1Mi")
@@ -170,7 +171,8 @@ TEST(PodRequests, StatusCountsForSidecarsButNotForOtherInitContainers) {
   PodBuilder pod = makePod("a").cpu("1").sidecar("side").cpu("1").initContainer("once").cpu("1");
   pod.edit().status.init_container_statuses = {containerStatus("side", "3", "3"),
                                                containerStatus("once", "9", "9")};
-  // The main container and the sidecar need 1 + 3 = 4. The init peak is also 3 + 1 = 4.
+  // The sidecar's status raises its request to 3 CPUs, so it needs 4 together with the main
+  // container. The init container's status is ignored, so initialization also needs 3 + 1 = 4.
   EXPECT_EQ(cpuOf(*pod.build(), RequestSource::kSpecOrStatus), 4000);
 }
 
@@ -229,7 +231,8 @@ TEST(ResourceNames, AreClassifiedAsExtendedOrScalar) {
       {"example.com/-foo", false, false},
       {"example.com/" + std::string(63, 'x'), true, true},
       {"example.com/" + std::string(64, 'x'), false, false},
-      // "requests." + the prefix must still be a subdomain of at most 253 bytes.
+      // The prefix must still be a DNS subdomain of at most 253 bytes after "requests." is
+      // prepended.
       {std::string(244, 'p') + "/x", true, true},
       {std::string(245, 'p') + "/x", false, false},
   };

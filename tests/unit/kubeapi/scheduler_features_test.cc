@@ -1,5 +1,5 @@
-// Tests the behaviour that differs between kube-scheduler 1.35 to 1.38, such as default feature
-// gates and the counting of requests.
+// Tests the behaviour that differs between kube-scheduler versions 1.35 to 1.38, such as default
+// feature gates and the counting of requests.
 #include "kubeapi/scheduler_features.h"
 
 #include <gtest/gtest.h>
@@ -43,7 +43,9 @@ std::int64_t cpuOf(const Pod& pod, int minor) {
   return requests.amounts.empty() ? 0 : requests.amounts.front().second;
 }
 
-// One container grows while the other one shrinks.
+// One container grows while the other one shrinks. Up to 1.36, kube-scheduler adds up the larger of
+// spec and status for each container. Since 1.37, it adds up the specs and the statuses separately,
+// and uses the larger total.
 TEST(ResizedRequests, Since137TheLargestSumCountsAndNotTheSumOfTheLargest) {
   PodBuilder pod = makePod("a").cpu("3").container("b").cpu("1").node("n1");
   pod.edit().status.container_statuses = {containerStatus("main", "1", "1"),
@@ -69,7 +71,7 @@ TEST(ResizedRequests, Since137TheStatusOfPlainInitContainersCounts) {
   EXPECT_EQ(cpuOf(*pod.build(), 37), 9000);
 }
 
-TEST(ResizedRequests, AnInfeasibleSpecDoesNotCount) {
+TEST(ResizedRequests, TheSpecIsIgnoredIfTheResizeIsInfeasible) {
   PodBuilder pod = makePod("a").cpu("9").container("b").cpu("1").node("n1");
   pod.condition("PodResizePending", "True", "Infeasible");
   pod.edit().status.container_statuses = {containerStatus("main", "1", "2"),
@@ -78,7 +80,7 @@ TEST(ResizedRequests, AnInfeasibleSpecDoesNotCount) {
   EXPECT_EQ(cpuOf(*pod.build(), 37), 3000);
 }
 
-TEST(ResizedRequests, Since137TheSumsOfThePodsStatusReplaceThoseOfItsContainers) {
+TEST(ResizedRequests, Since137PodLevelStatusOverridesContainerStatuses) {
   PodBuilder pod = makePod("a").cpu("1").node("n1");
   pod.edit().status.container_statuses = {containerStatus("main", "5", "5")};
   pod.edit().status.pod_requests = resources({{"cpu", "2"}});
@@ -159,7 +161,8 @@ TEST(ResizedRequests, Since138ARemovedContainerCountsWhileItRuns) {
   EXPECT_EQ(cpuOf(pod, 38), 1000);
 }
 
-// Right after an upgrade of Kubernetes, the scheduler still emulates the former version.
+// Right after an upgrade of Kubernetes, the scheduler still emulates the previous version. It must
+// therefore count extraNodeAllocatableResources whichever version it emulates.
 TEST(ExtraRequests, CountForABoundPodInEveryVersion) {
   auto pod = throughSnapshot<Pod>(R"(
       "spec":{"nodeName":"n","containers":[{"name":"a","resources":{"requests":{"cpu":"1"}}}]},

@@ -106,7 +106,8 @@ TEST(HealthRegistry, MetricsCountTheResultsOfChecks) {
   EXPECT_EQ(health.answer("/readyz", false, {}).status, 200);
   well = false;
   EXPECT_EQ(health.answer("/readyz", true, {}).status, 500);
-  // The metrics count neither a check that is requested by its own path nor an excluded check.
+  // The next two requests do not change the metrics of "db". The first requests the check by its
+  // own path, and the second excludes it.
   EXPECT_EQ(health.answer("/readyz/db", false, {}).status, 500);
   EXPECT_EQ(health.answer("/readyz", false, {"db"}).status, 200);
   const std::string text = health.slis().render();

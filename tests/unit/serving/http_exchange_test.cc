@@ -137,7 +137,7 @@ TEST(HttpExchange, RefusesMalformedOversizedAndUnsupportedRequests) {
   }
 }
 
-// Thousands of ranges would make a small request cost a huge answer.
+// If Range were supported, a small request with thousands of ranges would cause a huge response.
 TEST(HttpExchange, RangeAndExpectHeadersAreIgnored) {
   std::string ranges = "bytes=0-";
   while (ranges.size() < 8000) ranges += ",0-";

@@ -63,7 +63,7 @@ TEST(MetricsRegistry, FamiliesIncludesAnnouncedMetricsWithoutSeries) {
   EXPECT_TRUE(families[0].lasting);
   EXPECT_EQ(families[1].family.help, "Late.");
   EXPECT_FALSE(families[1].lasting);
-  // The announced family gets its first series.
+  // A metric that was declared with announce() is rendered once it has a series.
   registry.counter("late_total", "Late.", {{"why", "x"}}).increment();
   EXPECT_THAT(registry.render(), HasSubstr("late_total{why=\"x\"} 1\n"));
   EXPECT_EQ(registry.families().size(), 2U);

@@ -13,8 +13,8 @@
 namespace stowage::serving {
 namespace {
 
-// Otherwise a client could keep the accepting thread busy with TLS records that carry no request
-// data.
+// advance() must return after each TLS record without request data, such as a key update. Otherwise
+// a client could use such records to keep the thread that accepts connections busy.
 TEST(TlsConnection, ReturnsAfterEachRecordWithoutData) {
   constexpr int kRecords = 50;
   base::SystemClock clock;

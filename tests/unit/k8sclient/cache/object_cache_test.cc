@@ -160,7 +160,7 @@ TEST_F(ObjectCacheTest, RelistKeepsTheCachedCopyOfAnUnreadableObject) {
   EXPECT_THAT(handler_.calls, ElementsAre("delete a@1 unknown"));
 }
 
-TEST_F(ObjectCacheTest, UnreadableDeletionRemovesTheLastCopy) {
+TEST_F(ObjectCacheTest, AnUndecodableDeleteEventRemovesTheCachedObject) {
   start({pod("a", "1")});
   cache_.deletedUnread("ns/a");
   cache_.deletedUnread("ns/other");
@@ -220,8 +220,8 @@ TEST_F(ObjectCacheTest, IndexFollowsAddUpdateAndDelete) {
   EXPECT_THAT(cache_.byIndex("no such index", "n1"), IsEmpty());
 }
 
-// For any sequence of events, the handlers, the index and the cache agree. Each object is added
-// before it is updated or deleted.
+// For any sequence of events, the handlers, the index and the cache agree. A handler sees the
+// addition of each object before its update or deletion.
 RC_GTEST_PROP(ObjectCachePropertyTest, HandlersSeeExactlyWhatTheCacheHolds, ()) {
   class Mirror final : public CacheHandler<Pod> {
    public:

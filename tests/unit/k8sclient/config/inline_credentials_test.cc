@@ -1,5 +1,5 @@
-// Tests credentials that are written directly in the kubeconfig and expire. A running program must
-// pick up the corrected file without a restart.
+// Tests credentials that are written directly in the kubeconfig. When they expire, a running
+// program must read the new ones from the updated file without a restart.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

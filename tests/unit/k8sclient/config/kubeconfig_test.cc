@@ -342,7 +342,7 @@ TEST(ServerUrlTest, ParsesValidUrlsAndRefusesInvalidOnes) {
   struct Case {
     const char* url;
     bool tls;
-    const char* want;  // scheme host port prefix, or "error"
+    const char* want;  // Either "<scheme> <host> <port> <path prefix>" or "error".
   };
   for (const Case& c :
        std::vector<Case>{{"https://a", false, "https a 443 "},

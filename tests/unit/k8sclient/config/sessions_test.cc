@@ -134,7 +134,7 @@ TEST_F(SessionsTest, OpenFailsIfACredentialFileIsMissing) {
   }
 }
 
-TEST_F(SessionsTest, HeadersIdentifyTheClientButNeverOverPlainHttp) {
+TEST_F(SessionsTest, SendsIdentityHeadersButNoCredentialsOverPlainHttp) {
   ClientConfig with = config();
   with.username = "u";
   with.password = "p";

@@ -119,7 +119,7 @@ TEST_F(CallDispatcherTest, NewerPatchSupersedesAQueuedPatch) {
   EXPECT_THAT(journal_.waitFor(3), ElementsAre("old superseded", "run new", "new executed"));
 }
 
-// The submitting thread may also be the one that consumes the results, so calling finished() on it
+// The thread that submits a call may also consume the results, so running finished() on that thread
 // could deadlock.
 TEST_F(CallDispatcherTest, FinishedIsNeverCalledOnTheThreadThatSubmits) {
   auto dispatcher = make(1);

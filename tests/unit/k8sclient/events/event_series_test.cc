@@ -34,7 +34,8 @@ EventRecord failedScheduling(const std::string& pod = "web-0") {
 class EventSeriesTest : public ::testing::Test {
  protected:
   void observe(const EventRecord& record) { book_.observe(record, now_, wall()); }
-  // Completes all writes that are due with `result`, and returns one line that describes each.
+  // Finishes every write that is due, with `result` as its outcome. Returns one line for each
+  // write, such as "create" or "patch count 2".
   std::vector<std::string> writes(Result result = Result::kWritten) {
     std::vector<std::string> lines;
     while (const auto write = book_.takeWrite(now_)) {
@@ -326,7 +327,7 @@ TEST(EventJsonTest, NoteIsTruncatedToTheServersLimitWithoutSplittingACharacter) 
       {std::string(1024, 'x'), 1024},
       {std::string(1025, 'x'), 1024},
       {std::string(100'000, 'x'), 1024},
-      // The cut would split a character.
+      // Truncating at the limit would split a two-byte character, so the note is one byte shorter.
       {std::string(1019, 'x') + "\u00e9\u00e9\u00e9\u00e9", 1023},
       {"", 0},
   };

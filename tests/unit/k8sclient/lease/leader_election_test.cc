@@ -1,5 +1,5 @@
-// Tests LeaderElector, which runs LeaseMachine: its threads, callbacks and deadlines, and the
-// release of the Lease.
+// Tests the threads, callbacks and deadlines of LeaderElector, and how it releases the Lease.
+// lease_machine_test.cc tests the election rules.
 #include "k8sclient/lease/leader_election.h"
 
 #include <gmock/gmock.h>
@@ -93,8 +93,8 @@ class Replica {
 
 class LeaderElectionTest : public ::testing::Test {
  protected:
-  // Advances the clock by `time` in small steps. Before each step, it waits until the electors
-  // sleep.
+  // Advances the clock by `time` in small steps. Before each step, waits until `sleepers` threads
+  // are sleeping on the clock.
   void pass(base::Duration time, int sleepers) {
     for (base::Duration done{}; done < time; done += milliseconds(500)) {
       ASSERT_TRUE(clock_.waitForSleepers(sleepers));

@@ -16,8 +16,8 @@ using std::chrono::seconds;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-// One candidate. tries() makes a full attempt to acquire or renew the Lease, and records the HTTP
-// methods that it used.
+// A candidate in the election. tries() makes a full attempt to acquire or renew the Lease, and
+// records the HTTP methods that it used.
 class Candidate {
  public:
   Candidate(LeaseServer& server, const std::string& identity) : machine_(options(identity)) {
@@ -204,7 +204,7 @@ TEST_F(LeaseMachineTest, LeaderRereadsAndRenewsTheLeaseAfterAConflict) {
   EXPECT_EQ(server_.get()->transitions, 0);
 }
 
-TEST_F(LeaseMachineTest, LeaderThatWasReplacedSeesItAtItsNextTry) {
+TEST_F(LeaseMachineTest, ReplacedLeaderDetectsTheNewHolderAtItsNextRenewal) {
   a_.tries();
   auto stolen = *server_.get();
   stolen.holder = "b";

@@ -47,7 +47,7 @@ TEST(OutageTest, AServerThatFlapsDoesNotFillTheLog) {
     lines += outage.onAnswer(now) ? 1 : 0;
   }
   EXPECT_GE(lines, 2);
-  // The loop lasts a minute, and may log one outage and its end every ten seconds.
+  // The loop simulates one minute. At most one outage and its end may be logged every ten seconds.
   EXPECT_LE(lines, 14);
 }
 

@@ -152,8 +152,8 @@ TEST_F(RestApiClientTest, RetriesAfterTheDelayInRetryAfter) {
   EXPECT_THAT(calls_->timeouts, ElementsAre(30000, 28000, 27000)) << "one deadline for all";
 }
 
-// Retrying would be wrong. After etcd is restored, the server could reach that version again with
-// different objects.
+// The client must not retry, despite Retry-After. After etcd is restored from a backup, the server
+// could reach the requested resourceVersion again with different objects.
 TEST_F(RestApiClientTest, AVersionThatTheServerHasNotReachedIsReportedAtOnce) {
   const auto rest = client();
   const auto behind =
@@ -424,7 +424,7 @@ TEST(WarningsTest, WarningsAreDeduplicatedAndTheirNumberIsBounded) {
   EXPECT_EQ(log.seen(), 5U);
 }
 
-TEST_F(RestApiClientTest, ALoginCountsAgainstTheTimeoutUnlessItIsUntimed) {
+TEST_F(RestApiClientTest, WaitingForCredentialsUsesUpTheTimeoutUnlessUntimedLoginIsSet) {
   for (const bool untimed : {false, true}) {
     RestOptions options;
     options.untimed_login = untimed;

@@ -43,8 +43,9 @@ TEST_P(ProxyTest, TlsIsTunnelledThroughTheProxyWithConnect) {
   EXPECT_EQ(proxy.logins().at(0), "");
 }
 
-// If the proxy needs a password, both default transports use Beast. cpprestsdk would leak the
-// password's memory on every use, because its zero_memory_deleter only frees memory on Windows.
+// If the proxy needs a password, both default transports (`calls` and `fast`) use Boost.Beast.
+// cpprestsdk would leak the password's memory on every use, because its zero_memory_deleter only
+// frees memory on Windows.
 class ProxyLoginTest : public ProxyTest {};
 
 INSTANTIATE_TEST_SUITE_P(Lanes, ProxyLoginTest,

@@ -1,4 +1,5 @@
-// Tests send() of both transports with different kinds of responses and failures.
+// Tests send() of the cpprestsdk and Beast transports with different kinds of responses and
+// failures.
 #include <gmock/gmock.h>
 
 #include <future>
@@ -143,7 +144,8 @@ TEST_P(SendTest, ConnectionsAreUsedAgain) {
   server.onRequest(answerJson(200, "{}"));
   const auto transport = transportTo(plainEndpoint(server));
   for (int i = 0; i < 20; ++i) ASSERT_TRUE(transport->send(getRequest("/"), kLong, {}));
-  // cpprestsdk returns a connection slightly after the answer, so a few more may be opened.
+  // cpprestsdk returns a connection to its pool slightly after it delivers the response, so some
+  // requests may still open a new connection.
   EXPECT_LT(server.connectionCount(), 15);
 }
 
@@ -334,7 +336,8 @@ TEST_P(SendTest, ALineBreakInTargetOrHeadersIsRefused) {
 }
 
 TEST_P(SendTest, InformationalResponsesAreSkipped) {
-  // cpprestsdk treats a 1xx response as the final one. The API server sends none.
+  // Skip cpprestsdk, which treats a 1xx response as final. The API server never sends 1xx
+  // responses.
   if (GetParam().name == "cpprest") return;
   ScriptedServer server;
   server.onRequest([](const ReceivedRequest&, Reply& reply) {
@@ -355,8 +358,8 @@ TEST_P(SendTest, AStopBeforeTheCallSendsNothing) {
   const auto transport = transportTo(plainEndpoint(server));
   std::stop_source stop;
   stop.request_stop();
-  // The first round has no connection. The second has a pooled one, on which a response would
-  // arrive at once.
+  // The first iteration has no open connection. The second iteration has a pooled connection, on
+  // which a response would arrive at once.
   for (std::size_t sent = 0; sent < 2; ++sent) {
     const auto answer = transport->send(postRequest("/", "{}"), kLong, stop.get_token());
     ASSERT_FALSE(answer);

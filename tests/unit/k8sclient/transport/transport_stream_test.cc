@@ -1,5 +1,5 @@
-// Tests stream() of both transports: the incremental delivery of a body, and the ways in which a
-// stream can end.
+// Tests stream() of the cpprestsdk and Beast transports: the incremental delivery of a body, and
+// the ways in which a stream can end.
 #include <gmock/gmock.h>
 
 #include <condition_variable>

@@ -42,9 +42,9 @@ class TransportTest : public ::testing::TestWithParam<TransportKind> {
   // This timeout is long enough for a busy machine. A passing test never reaches it.
   static constexpr std::chrono::seconds kLong{20};
 
-  // Calls `attempt` with a timeout that doubles until `attempt` returns true. Use it if something
-  // must happen before a timeout expires, which takes unpredictably long on a busy machine. Returns
-  // false if no timeout below kLong was enough.
+  // Calls `attempt` with a timeout that doubles until `attempt` returns true. Use it when a step
+  // must finish before a timeout expires, because a step can take unpredictably long on a busy
+  // machine. Returns false if no timeout below kLong was enough.
   template <typename Attempt>
   static bool withGrowingLimit(Attempt&& attempt) {
     for (std::chrono::milliseconds limit(150); limit < kLong; limit *= 2) {

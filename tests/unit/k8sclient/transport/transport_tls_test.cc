@@ -185,7 +185,7 @@ TEST_P(TlsTest, AStalledHandshakeTimesOutBeforeTheRequestIsSent) {
   EXPECT_EQ(answer.error().phase, Phase::kConnect);
 }
 
-TEST_P(TlsTest, TheRestOfTheProgramStillSeesTheSystemsCertificates) {
+TEST_P(TlsTest, CreatingATransportDoesNotHideTheSystemCertificates) {
   ScriptedServer server(options());
   (void)transportTo(tlsEndpoint(server, ca_.pem()));
   for (const char* variable : {"SSL_CERT_FILE", "SSL_CERT_DIR"}) {

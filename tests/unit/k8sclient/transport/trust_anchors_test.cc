@@ -98,7 +98,8 @@ TEST_P(TrustAnchorsTest, ExpiredMismatchedAndWronglySignedCertificatesAreRefused
               HasSubstr("certificate has expired"));
   EXPECT_THAT(connect(intermediate_.server({"10.0.0.1"}), intermediate_.pem()),
               HasSubstr("IP address mismatch"));
-  // Trusting an intermediate CA does not trust other certificates that its root has signed.
+  // A client that trusts only an intermediate CA refuses other certificates that the root CA has
+  // signed.
   EXPECT_THAT(connect(root_.server(here_), intermediate_.pem()), HasSubstr("issuer certificate"));
   const TestAuthority same_name("kubernetes", below(root_));
   EXPECT_THAT(connect(same_name.server(here_), intermediate_.pem()),

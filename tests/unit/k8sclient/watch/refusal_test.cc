@@ -1,5 +1,5 @@
-// Tests that the reflector reports once that the server refuses a resource, and once that the
-// refusal has ended.
+// Tests that the reflector calls on_refusal once when the server refuses a resource with 403 or
+// 404, and once more when the resource can be listed again.
 #include "testing/api/scripted_api_client.h"
 #include "unit/k8sclient/watch/reflector_fixture.h"
 

@@ -1,5 +1,5 @@
-// Tests that an object that cannot be decoded is partly recovered, so that the resources it uses do
-// not appear to be free.
+// Tests that the readable fields of an undecodable object are kept. Otherwise the resources that
+// the object uses would appear to be free.
 #include <gtest/gtest.h>
 
 #include "k8sclient/cache/object_cache.h"
@@ -45,7 +45,7 @@ TEST(Salvage, ABoundPodKeepsItsRequestsAndAPendingPodIsSkipped) {
   EXPECT_EQ(salvaged<kubeapi::Pod>(bound, false), nullptr);
 }
 
-TEST(Salvage, AClaimKeepsItsDevicesAndGetsNoOthers) {
+TEST(Salvage, AResourceClaimKeepsItsAllocationAndCannotGetMoreDevices) {
   const auto claim = salvaged<kubeapi::ResourceClaim>(
       R"("status": {"allocation": {"devices": {"results": [{"device": "gpu-0"}]}}})");
   ASSERT_NE(claim, nullptr);

@@ -1,5 +1,5 @@
-// Tests streaming lists (WatchList) and the fallback to ordinary lists. The end bookmark is the one
-// with the annotation k8s.io/initial-events-end.
+// Tests streaming lists (WatchList) and the fallback to ordinary lists. "End bookmark" means the
+// BOOKMARK event with the annotation k8s.io/initial-events-end.
 #include "unit/k8sclient/watch/reflector_fixture.h"
 
 namespace stowage::k8sclient {

@@ -25,11 +25,11 @@ class WatchTest : public ReflectorTest {
     lines.erase(lines.begin(), lines.begin() + 2);
     return lines;
   }
-  // Returns the deliveries after the first list.
+  // Returns the calls that the sink received after the first list.
   std::vector<std::string> changes() const { return {sink_.calls.begin() + 1, sink_.calls.end()}; }
 };
 
-TEST_F(WatchTest, DeliversEventsInOrderAndTakesTheirVersions) {
+TEST_F(WatchTest, DeliversEventsInOrderAndResumesFromTheLastVersion) {
   api_.stream({eventLine("ADDED", podJson("b", "11")), eventLine("MODIFIED", podJson("a", "12")),
                eventLine("DELETED", podJson("b", "13"))});
   run();
@@ -191,7 +191,7 @@ TEST_F(WatchTest, UnknownEventTypeIsSkipped) {
   EXPECT_THAT(askedAfterFirstWatch(), ElementsAre("WATCH resourceVersion=11"));
 }
 
-TEST_F(WatchTest, GarbageLineEndsTheStreamAndLists) {
+TEST_F(WatchTest, InvalidJsonEndsTheStreamAndCausesARelist) {
   api_.stream({"not json\n", eventLine("ADDED", podJson("b", "11"))});
   api_.answer(listJson("12", {podJson("b", "11")}));
   run();
@@ -201,7 +201,7 @@ TEST_F(WatchTest, GarbageLineEndsTheStreamAndLists) {
   EXPECT_THAT(waits(), ElementsAre(backoffStep(0)));
 }
 
-TEST_F(WatchTest, LineAboveSixteenMegabytesEndsTheStreamAndLists) {
+TEST_F(WatchTest, LineAboveSixteenMegabytesCausesARelist) {
   const std::string chunk(std::size_t{1} << 20, 'x');
   std::vector<std::string> pieces(18, chunk);
   api_.stream(pieces);

@@ -16,8 +16,8 @@ TEST(OperationRecord, IsReadAsItWasWritten) {
   }
 }
 
-// Records that an earlier version wrote stay on the pods when the operator is upgraded, so the
-// format must not change.
+// The operator records a running operation in an annotation on the pod. The annotation remains when
+// the operator is upgraded, so its format must not change.
 TEST(OperationRecord, HasTheFormOfEarlierVersions) {
   Operation operation{"u/Update/r/1", OperationKind::kUpdate, "r",
                       *base::parseTime("2026-01-02T00:00:30Z")};
