@@ -54,7 +54,7 @@ TEST_F(CheckCollisions, WithRoutingTheAdviceIsToLabelTheNamespace) {
   EXPECT_THAT(commands(), ElementsAre(HasSubstr("kubectl patch")));
 }
 
-TEST_F(CheckCollisions, DaemonSetsAndPodsOfOtherSchedulersGetOtherAdvice) {
+TEST_F(CheckCollisions, AdvisesNoNewSchedulerNameForDaemonSetsOrThirdPartySchedulers) {
   add(makePod("agent").scheduler("default-scheduler").owner("DaemonSet", "agent").priority(-1));
   add(makePod("batch").scheduler("volcano").owner("StatefulSet", "batch").priority(-1));
   EXPECT_THAT(commands(), ElementsAre(HasSubstr("PriorityClass"), HasSubstr("# Give volcano")));
@@ -73,7 +73,7 @@ TEST_F(CheckCollisions, TheStrategyOfADeploymentChangesOnlyInAFullCluster) {
   EXPECT_THAT(commands().back(), HasSubstr("maxUnavailable"));
 }
 
-TEST_F(CheckCollisions, APodThatIsLargerThanItsNodeIsNoCollision) {
+TEST_F(CheckCollisions, ARejectedPodThatIsLargerThanItsNodeGetsOnlyANote) {
   auto pod = makePod("large").cpu("9").node("n").phase("Failed").started(snapshot_.taken);
   pod.edit().status.reason = "OutOfcpu";
   add(pod);
@@ -94,7 +94,7 @@ TEST_F(CheckCollisions, AnOldRejectionDoesNotFailTheCheck) {
   EXPECT_EQ(found.front().severity, Severity::kNote);
 }
 
-TEST_F(CheckCollisions, APodThatWasCreatedWithItsNodeIsNoCollision) {
+TEST_F(CheckCollisions, ARejectedPodThatWasCreatedWithANodeNameGetsOnlyANote) {
   auto pod = makePod("task").cpu("2").node("n").phase("Failed").started(snapshot_.taken);
   pod.edit().status.reason = "OutOfcpu";
   const auto finding = [&] {

@@ -51,7 +51,7 @@ TEST_F(CheckFullNodesTest, ADaemonSetCannotGrowOnAFullNode) {
   EXPECT_THAT(text(), HasSubstr("50m more cpu or 50Mi more memory on full nodes: default/agent"));
 }
 
-TEST_F(CheckFullNodesTest, AHigherPriorityHelpsUnlessThePodNeverPreempts) {
+TEST_F(CheckFullNodesTest, AHighPriorityDaemonSetIsReportedOnlyIfItNeverPreempts) {
   fillNode("3800m", agent().priority(1000));
   EXPECT_EQ(text(), "");
   fillNode("3800m", agent().priority(1000).preemptNever());

@@ -5,7 +5,7 @@ namespace stowage::check {
 
 namespace {
 
-TEST_F(CheckTest, PatchesOnlyThePoolsInWhichABudgetAlwaysBlocksAPod) {
+TEST_F(CheckTest, AdvisesAGracePeriodOnlyForPoolsInWhichABudgetAlwaysBlocksAPod) {
   input_.pools_without_grace = {"a", "b;c"};
   objects_.put(makeNode("n1").label("karpenter.sh/nodepool", "b;c").build());
   auto web = makePod("web").node("n1");

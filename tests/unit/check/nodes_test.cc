@@ -5,8 +5,8 @@ namespace stowage::check {
 
 namespace {
 
-// The containers are resized in opposite directions. Kubernetes 1.36 counts 4 CPUs for the pod, and
-// 1.37 counts 3.
+// One container is resized from 1 CPU to 2, and the other from 2 to 1. Kubernetes 1.36 counts 4
+// CPUs for the pod, and 1.37 counts 3.
 TEST_F(CheckTest, CountsResizedPodsAsTheClustersVersionDoes) {
   objects_.put(makeNode("n1").cpu("3").build());
   testing::PodBuilder resized = makePod("r").cpu("2").container("b").cpu("1").node("n1");
@@ -23,7 +23,6 @@ TEST_F(CheckTest, CountsResizedPodsAsTheClustersVersionDoes) {
   EXPECT_FALSE(anyWrong(run()));
 }
 
-// The question of kubernetes#60469: do two schedulers overcommit the nodes?
 TEST_F(CheckTest, ReportsWhetherSeveralSchedulersOvercommitNodes) {
   objects_.put(makeNode("n1").cpu("4").build());
   objects_.put(makePod("a").cpu("3").node("n1").build());
@@ -58,7 +57,7 @@ TEST_F(CheckTest, ReportsNodesOnWhichSeveralSchedulersAllocateDevices) {
               ::testing::Contains("note: pods of several schedulers have resource claims on n2"));
 }
 
-TEST_F(CheckTest, GpusOfAClaimDoNotOverfillANodeWhoseDevicePluginHasGone) {
+TEST_F(CheckTest, GpusFromAResourceClaimDoNotCountAgainstTheNodesAllocatable) {
   objects_.put(makeNode("n1").allocatable("nvidia.com/gpu", "0").build());
   testing::PodBuilder pod = makePod("a").request("nvidia.com/gpu", "1").node("n1");
   objects_.put(pod.build());
@@ -68,8 +67,7 @@ TEST_F(CheckTest, GpusOfAClaimDoNotOverfillANodeWhoseDevicePluginHasGone) {
   EXPECT_FALSE(anyWrong(run()));
 }
 
-// The question of amazon-vpc-cni-k8s#18: will nodes run out of IP addresses before they run out of
-// CPU?
+// On EKS, the pod limit of a node is set by its IP addresses, which can run out before its CPU.
 TEST_F(CheckTest, ReportsNodesThatReachThePodLimitBeforeRunningOutOfCpu) {
   objects_.put(makeNode("n1").cpu("4").pods("4").build());
   for (const char* name : {"a", "b", "c", "d"})

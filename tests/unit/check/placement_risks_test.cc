@@ -14,7 +14,7 @@ class PlacementRisks : public CheckTest {
   std::string text() { return checkText(run()); }
 };
 
-TEST_F(PlacementRisks, ANodeBoundPodWithoutRoomToGrowIsNamed) {
+TEST_F(PlacementRisks, ReportsAPodWhoseOnlyNodeCouldNotFitLargerRequests) {
   objects_.put(
       makePod("db-0").owner("StatefulSet", "db").cpu("2").requireNodeName("n1").node("n1").build());
   objects_.put(makePod("web").cpu("1500m").node("n1").build());

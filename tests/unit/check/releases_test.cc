@@ -1,4 +1,5 @@
-// Tests what `check` reports about pods that were released from their ReplicaSet.
+// Tests what `check` reports about released pods. Stowage releases a pod by detaching it from its
+// ReplicaSet, which then creates a replacement. Giving the pod back undoes that.
 #include "base/text.h"
 #include "snapshot/released_pods.h"
 #include "unit/check/check_harness.h"

@@ -1,4 +1,5 @@
-// Tests what `kubectl stowage check` reports about routing new pods to Stowage.
+// Tests what `kubectl stowage check` reports about routing, in which an admission policy sets the
+// schedulerName of new pods to Stowage.
 #include <gmock/gmock.h>
 
 #include "check/check.h"

@@ -5,7 +5,7 @@ namespace stowage::check {
 
 namespace {
 
-// As in crane-scheduler#5, the pod is pending and has no events.
+// The scheduler's name is misspelt, so the pod stays pending without any event.
 TEST_F(CheckTest, NamesPodsWhoseSchedulerDoesNotExist) {
   objects_.put(makePod("placed").node("n1").build());
   objects_.put(makePod("web").scheduler("stowage-schedular").build());
@@ -44,7 +44,7 @@ kubeapi::EventPtr scheduledBy(const std::string& instance, int second) {
 }
 
 TEST_F(CheckTest, ReportsTwoActiveSchedulersWithTheSameName) {
-  // A single switch from a to b is an ordinary change of the leader.
+  // If the events switch from instance a to b only once, that is an ordinary leader change.
   input_.scheduled = {scheduledBy("b", 3), scheduledBy("a", 1), scheduledBy("a", 2)};
   EXPECT_FALSE(anyWrong(run()));
   input_.scheduled.push_back(scheduledBy("a", 4));

@@ -103,7 +103,7 @@ TEST_F(SetupAdvice, AccountsForDraPodsAndPodsOfOtherSchedulers) {
                               HasSubstr("third scheduler in these namespaces: shop")));
 }
 
-TEST_F(SetupAdvice, ListsEveryReplicaThatWouldRunTwiceBeforeTheCommand) {
+TEST_F(SetupAdvice, ListsTheSingleReplicasThatWouldGetASecondPodAboveTheCommand) {
   add("{kind: Namespace, metadata: {name: out, labels: {stowage.dev/rebalance: 'false'}}}");
   add("{kind: Namespace, metadata: {name: gmp-system}}");
   for (const char* name : {"a", "b", "c", "d", "e", "aws-cluster-autoscaler"}) deploy("shop", name);
@@ -135,7 +135,7 @@ TEST_F(SetupAdvice, UpgradesTheInstalledReleaseUntilNothingIsMissing) {
   EXPECT_EQ(advice(), "");
 }
 
-TEST_F(SetupAdvice, PrintsNoCommandThatCouldChangeSomethingElse) {
+TEST_F(SetupAdvice, PrintsOnlyValuesIfAHelmCommandWouldBeUnsafe) {
   const auto only_values = AllOf(Not(HasSubstr("helm upgrade")), HasSubstr("allNamespaces=true"));
   shell::Terminal terminal({{"--context", "--kube-context", "my test"}});
   EXPECT_THAT(advice(), HasSubstr("--kube-context='my test'"));

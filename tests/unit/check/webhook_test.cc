@@ -1,4 +1,5 @@
-// Tests what `check` reports about the eviction webhook.
+// Tests what `check` reports about the eviction webhook, which holds (temporarily refuses) the
+// eviction of a single replica until its replacement is ready.
 #include "input/read_cluster.h"
 #include "unit/check/check_harness.h"
 

@@ -1,5 +1,7 @@
-// Tests for the eviction webhook, together with the leader that releases the pods whose eviction is
-// held.
+// Tests the eviction webhook together with the leading scheduler replica. The webhook holds
+// (temporarily refuses) the eviction of a Deployment's last ready pod. The leader then releases
+// that pod: it detaches the pod from its ReplicaSet, which creates a replacement, the surge pod.
+// Giving the pod back undoes the release.
 #include "drains/eviction_holds.h"
 
 #include <gmock/gmock.h>
@@ -15,7 +17,7 @@ namespace {
 using namespace std::chrono_literals;
 using ::testing::HasSubstr;
 
-TEST_F(Holds, ASingleReplicaWithoutABudgetServesThroughADrain) {
+TEST_F(Holds, ASingleReplicaWithoutABudgetStaysAvailableDuringADrain) {
   PodBuilder pod = makePod("web");
   pod.edit().spec.local_volumes.emplace_back().name = "data";
   const ModelWorkload& web = withoutBudget(pod);
@@ -63,7 +65,7 @@ TEST_F(Holds, PodsThatNeedNoProtectionAreAllowedWithoutAWrite) {
   EXPECT_FALSE(anyAnnotated());
 }
 
-TEST_F(Holds, APodOnANodeThatIsNotReadyIsNeitherHeldNorReliedOn) {
+TEST_F(Holds, APodOnAnUnreadyNodeIsNotHeldAndDoesNotCountAsAvailable) {
   const ModelWorkload& pair = withoutBudget("pair", {"a", "b"});
   editNode("b", [](kubeapi::Node& node) { node.conditions = {{"Ready", "Unknown", "", "", {}}}; });
   cordon();
@@ -177,7 +179,7 @@ TEST_F(Holds, OfTwoReplicasOneIsHeldAndNeedsNoSurgePod) {
   EXPECT_TRUE(cluster.podsOn("a").empty());
 }
 
-TEST_F(Holds, ASurgePodOnTheNextNodeGetsItsOwnHold) {
+TEST_F(Holds, ASurgePodIsHeldTooIfItsNodeIsDrainedNext) {
   ModelWorkload& web = withoutBudget("web");
   web.min_ready = 5min;
   cordon();

@@ -1,4 +1,6 @@
-// Tests for held evictions while nodes are lost, watches are stale, and calls or writes fail.
+// Tests the eviction webhook while nodes are lost, watches are stale, and calls or writes fail. The
+// webhook holds (temporarily refuses) a pod's eviction until its replacement, the surge pod, is
+// ready. To get a surge pod, the leader releases (detaches) the old pod from its ReplicaSet.
 #include <gmock/gmock.h>
 
 #include "base/text.h"

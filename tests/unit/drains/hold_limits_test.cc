@@ -1,4 +1,5 @@
-// Tests which evictions the webhook holds or delays, and for how long.
+// Tests which evictions the webhook holds or delays, and for how long. To hold an eviction is to
+// refuse it until the pod's replacement, the surge pod, is ready.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
@@ -12,7 +13,7 @@ namespace {
 using namespace std::chrono_literals;
 using HoldLimits = Holds;
 
-TEST_F(HoldLimits, MinReadySecondsIsAwaitedWithinTheDeadline) {
+TEST_F(HoldLimits, AHoldWaitsForMinReadySecondsButNotBeyondItsDeadline) {
   ModelWorkload& web = withoutBudget("web");
   ModelWorkload& patient = withoutBudget("patient");
   web.min_ready = 40s;
@@ -64,8 +65,9 @@ TEST_F(HoldLimits, AHostPathPreventsAHoldUnlessItIsReadOnlyOrASocket) {
   EXPECT_EQ(verdict_with(R"({"path":"/data"})", false), Verdict::kUnprotected);
 }
 
-// The schedulable nodes have capacity for only one more pod. A spare replica, whose workload has
-// another ready pod, must not take it from a workload's last replica.
+// The schedulable nodes have capacity for only one more pod. That capacity must go to the surge pod
+// of a workload's last replica. The webhook therefore delays the eviction of spare replicas, whose
+// workloads have a ready pod on another node.
 class SpareReplicas : public Holds {
  protected:
   SpareReplicas() {
@@ -126,7 +128,8 @@ class KarpenterHolds : public Holds {
     *claim_ = *kubeapi::Decoder<kubeapi::NodeClaim>().object(json).value();
     cluster.node_claims = {claim_, std::make_shared<kubeapi::NodeClaim>()};
   }
-  // Adds a workload whose surge pod stays pending, as if it waited for the second NodeClaim's node.
+  // Adds a workload whose surge pod stays pending, as if it waited for Karpenter to launch the node
+  // of the second NodeClaim.
   ModelWorkload& pending(const std::string& name) {
     return withoutBudget(makePod(name).nodeSelector("pool", "new"));
   }

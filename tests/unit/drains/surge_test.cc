@@ -1,4 +1,7 @@
-// Tests how surge pods interact with the other pods and controllers of a cluster.
+// Tests how surge pods interact with the other pods and controllers of a cluster. A surge pod is a
+// replacement that starts before the old pod is evicted. To get one, Stowage releases (detaches)
+// the old pod from its ReplicaSet. An undo returns the old pod, and the ReplicaSet then deletes the
+// surge pod.
 #include <gmock/gmock.h>
 
 #include <nlohmann/json.hpp>
@@ -23,7 +26,7 @@ class Surge : public StartFirst {
     node->unschedulable = true;
     cluster.setNode(node);
   }
-  // Node c is full afterwards, and node b has one free core.
+  // Fills node c completely, and leaves one free core on node b.
   void leaveOneCore() {
     cluster.add(makePod("on-b").cpu("5").edit(), {"b"});
     cluster.add(makePod("on-c").cpu("7").edit(), {"c"});
@@ -41,7 +44,7 @@ class Surge : public StartFirst {
     }
     return taken;
   }
-  // Runs while the owner of the pod keeps moving the times in its annotation forward.
+  // Runs the cluster while a user keeps advancing the timestamps in the pod's release annotation.
   void runWithRenewedAnnotation(ModelPod& pod, base::Duration limit) {
     for (; limit > 0s && pod.released; limit -= kTick) {
       auto note =
@@ -59,9 +62,9 @@ class Surge : public StartFirst {
   }
 };
 
-// ---- taking turns when more than maxStartingPods pods are blocked ----
+// ---- budgets block the eviction of more than maxStartingPods pods ----
 
-TEST_F(Surge, AnUnannouncedDrainOfTheLastOf30NodesMeetsTheEksTimeout) {
+TEST_F(Surge, DrainingOneOf30CordonedNodesFinishesWithinTheEksTimeout) {
   for (int i = 10; i < 40; ++i) {
     const std::string node = "old-" + std::to_string(i);
     addCordonedNode(node);
@@ -72,7 +75,7 @@ TEST_F(Surge, AnUnannouncedDrainOfTheLastOf30NodesMeetsTheEksTimeout) {
   for (int minute = 0; minute < 45; ++minute) {
     run(1min);
     ASSERT_LE(released(),
-              // The additional pod is on the drained node.
+              // The drained node may have one released pod beyond the limit.
               cluster.config.start_first.max_starting_pods + 1);
   }
   cluster.clock.advance(72h);
@@ -93,7 +96,7 @@ TEST_F(Surge, ALongCordonedNodeRarelyHasASurgePodButItsDrainFinishes) {
   EXPECT_LE(drainBySelector(web), 11min);
 }
 
-TEST_F(Surge, TheLongPauseOfAnEarlierVersionDoesNotBlockADrain) {
+TEST_F(Surge, ANoReleaseBeforeTimeFarInTheFutureDoesNotBlockADrain) {
   const ModelWorkload& web = deploy("web");
   annotate(*web.members[0], snapshot::kNoReleaseBefore,
            base::formatTime(cluster.clock.wallNow() + 23h));
@@ -157,7 +160,7 @@ TEST_F(Surge, PodsThatADrainEvictsOneByOneGetScarceCapacityFirst) {
     cluster.tick(kTick);
   }
   EXPECT_EQ(std::ranges::count_if(web.members, &ModelPod::ready), 2);
-  // Its pending surge pod can now make an autoscaler add a node.
+  // `single` is released too, so that its pending surge pod can make an autoscaler add a node.
   EXPECT_EQ(released(), 1);
 }
 
@@ -420,7 +423,7 @@ TEST_F(Surge, ADrainKeepsReplicasInTwoZones) {
   spread.topology_key = kZone;
   spread.label_selector.emplace().requirements.push_back(
       {"app", kubeapi::SelectorOperator::kIn, {"web"}});
-  // Packing would rather fill node d, in the zone of the other replica, than open an empty node.
+  // The Packing score prefers node d to the empty node, but d is in the other replica's zone.
   cluster.setNode(makeNode("d").cpu("8").memory("32Gi").zone("z2"));
   cluster.setNode(makeNode("empty").cpu("8").memory("32Gi").zone("z1"));
   cluster.add(makePod("filler").cpu("6").edit(), {"b", "d"});

@@ -1,7 +1,9 @@
 // This test runs each random drain scenario ("story") with Stowage and without it (the control),
-// and compares what a user sees. It uses none of the product's logic, so it also finds rules that
-// are wrong or missing. STOWAGE_STORIES sets the number of scenarios, and STOWAGE_FIRST_STORY the
-// first seed.
+// and compares what a user sees. A "harm" is an outcome that is worse with Stowage. Stowage holds
+// (temporarily refuses) the eviction of a last replica, and releases (detaches) it from its
+// ReplicaSet so that a replacement, the surge pod, starts first. The comparison uses none of the
+// product's logic, so it also finds rules that are wrong or missing. STOWAGE_STORIES sets the
+// number of scenarios, and STOWAGE_FIRST_STORY the first seed.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -45,12 +47,13 @@ bool canStartInTime(const DrainStory& story, const DrainStory::Workload& workloa
                           Kind::kSecondPodWaits, Kind::kZoneSpread}) {
     if (workload.kind == kind) return false;
   }
-  // If a budget blocks them, system pods and the pods of a broken rollout are not released.
+  // Stowage does not release a system pod, or a pod of a broken rollout, if a PodDisruptionBudget
+  // blocks its eviction.
   if ((workload.kind == Kind::kPolicyEngine || workload.kind == Kind::kBrokenRollout) &&
       workload.budget == DrainStory::Budget::kBlocking)
     return false;
-  // A second drain can evict the new pod, which then starts again. If that drain evicts one by one,
-  // it may get there only when the pod is nearly ready.
+  // A second drain can evict the new pod, which then starts again. If that drain evicts pods one by
+  // one, it may reach the new pod only when that pod is nearly ready.
   const int lost = story.second_drain && story.one_by_one
                        ? std::max(workload.start, *story.second_drain)
                        : story.second_drain.value_or(0);
@@ -94,9 +97,10 @@ std::set<Harm> compare(const DrainStory& story, const DrainOutcome& with,
   return harms;
 }
 
-// If pods compete for capacity, or can land on the node that is drained next, the outcome depends
-// on the order of scheduling. A harm then counts only if it occurs with Stowage in every order, and
-// the control avoids it in several.
+// Returns the harms of a scenario. If pods compete for capacity, or can be scheduled to the node
+// that is drained next, the outcome depends on the order of scheduling. A harm then counts only if
+// it occurs with Stowage in every order, and the control avoids it in at least a quarter of the
+// orders.
 std::set<Harm> harmsOf(const DrainStory& story) {
   constexpr std::uint64_t kOrders = 16;
   const DrainOutcome with = playDrainStory(story, true, 0);
@@ -131,7 +135,7 @@ bool isNeitherHeldNorDelayed(const DrainStory& story, const DrainStory::Workload
 }
 
 // Returns the known limitation that explains the harm, or an empty string. docs/reference/drains.md
-// documents each of them.
+// documents each limitation.
 std::string_view exceptionFor(const DrainStory& story, Harm harm) {
   const auto any = [&](const auto& matches) {
     return std::ranges::any_of(story.workloads, matches);
@@ -143,27 +147,28 @@ std::string_view exceptionFor(const DrainStory& story, Harm harm) {
       any([](const auto& each) { return each.kind == Kind::kSecondPodCrashes; });
   const bool has_spread = any([](const auto& each) { return each.kind == Kind::kZoneSpread; });
   if (harm == kUnreported || harm == kStillReleased) return {};
-  // The evictor never reaches the later pods, and Stowage evicts no pod itself.
+  // The drain times out before it reaches the last pods, and Stowage does not evict them itself.
   if (story.one_by_one && story.removesMachines() && !playDrainStory(story, true, 0).drained_at)
     return "holds add up, and the machine is removed";
   if (harm == kUnprotected) return {};
-  // Stowage cannot know that the old pod is dead, or that its replacement would now start.
+  // Stowage cannot know that the old pod's machine is off, so that a replacement could now start.
   if (story.removesMachines() &&
       (story.capacity == Capacity::kFullQuota ||
        ((has_crashes || has_spread) && !playDrainStory(story, true, 0).drained_at)))
     return "no second pod can run, and the machine is removed";
-  // Only a leader releases pods, and the next one takes over after 15 seconds.
+  // Only the leader releases pods, and a new leader takes over after 15 seconds.
   if (story.fault == Fault::kNewLeader && story.removesMachines() &&
       *story.timeout + story.ending_delay <= story.fault_number + 15)
     return "there is no leader, and the machine is removed";
   if (!has_several) return {};
-  // Quota goes to whichever controller asks first after a pod has ended.
+  // When a pod ends, the freed quota goes to whichever controller creates a pod first.
   if (story.capacity == Capacity::kFullQuota) return "workloads share a full quota";
-  // These pods may be the last replicas of their own workload, so delaying their eviction could
-  // cause the same harm.
+  // The pods that take the capacity may be the last replicas of their own workload, so delaying
+  // their eviction could cause an outage too.
   if (is_short && any([&](const auto& each) { return isNeitherHeldNorDelayed(story, each); }))
     return "pods that are not delayed take scarce capacity";
-  // A change of the leader takes longer than the webhook may delay the eviction of a spare replica.
+  // The webhook keeps capacity for surge pods by delaying other evictions, but that delay is
+  // shorter than a leader change.
   if (is_short && story.fault == Fault::kNewLeader)
     return "capacity is scarce, and there is no leader";
   // The surge pod either stays in its crash backoff, or is removed and can lose its capacity to a

@@ -1,4 +1,4 @@
-// Tests that the advice of `explain` addresses the reason why a pod has no capacity or no node.
+// Tests that the advice of `explain` addresses the root cause of a pending pod.
 #include "unit/explain/explain_harness.h"
 
 namespace stowage::testing {
@@ -21,7 +21,7 @@ class Causes : public ExplainTest {
   static NodeBuilder worker(std::string_view name) {
     return makeNode(name).cpu("4").memory("16Gi");
   }
-  // `revision` is also the hour of its creation.
+  // Returns a pod of a Deployment. Pods of a higher `revision` have a later creation time.
   static PodBuilder web(std::string_view name, int revision, const std::string& app = "web") {
     const std::string hash = "v" + std::to_string(revision);
     return makePod(name)
@@ -80,7 +80,7 @@ TEST_F(Causes, ProposesMovingOtherPodsOffTheNodeOfALocalVolume) {
   EXPECT_EQ(found.proposals.at(0).steps.at(1).command, "kubectl uncordon n1");
 }
 
-TEST_F(Causes, NeighboursThatCannotMoveSafelyAreNamedWithoutACommand) {
+TEST_F(Causes, NamesABlockingPodWithoutAControllerButProposesNoMove) {
   add(worker("n1"));
   add(worker("n2"));
   addLocalVolume(kHost, "n1");
@@ -243,7 +243,7 @@ TEST_F(Causes, ProposesANewNodeBeforeUsingReservedNodes) {
     EXPECT_THAT(texts.at(0), StartsWith("add a node like n1"));
     EXPECT_THAT(texts.at(1), HasSubstr("reserved for other pods"));
   }
-  // These pods ask for what the reserved node offers, so the toleration is proposed first.
+  // These pods need the reserved node's GPU or label, so the toleration is proposed first.
   for (const PodBuilder& pod :
        {makePod("web").request("nvidia.com/gpu", "1"), makePod("web").nodeSelector("pool", "x")}) {
     add(pod);

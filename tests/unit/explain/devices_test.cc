@@ -89,7 +89,7 @@ TEST_F(ExplainDevicesTest, SaysWhichPartOfARequestNoDeviceMatches) {
   EXPECT_THAT(about("picky").notes, Contains(HasSubstr("n1 has devices of the class gpu, but")));
 }
 
-TEST_F(ExplainDevicesTest, ProposesNoNewNodeIfUuidsOrDaemonSetsWouldStillBlock) {
+TEST_F(ExplainDevicesTest, ProposesNoNewNodeIfThePodSelectsAUuidOrADaemonSetTakesTheDevice) {
   cluster_.node("n1", 2).running("a", "n1", 0).waiting("both", "count: 2");
   cluster_.waiting("pinned", Cluster::selecting("device.attributes['gpu.x'].uuid == 'n1d0'"));
   cluster_.owner = "DaemonSet";

@@ -29,8 +29,8 @@ class ExplainTest : public ::testing::Test {
     objects_.put(built.build());
   }
 
-  // Explains the pod, and checks that each proposal makes it schedulable. By default, the pod's
-  // scheduler counts as running.
+  // Explains the pod, and checks that each proposal makes it schedulable. The default options
+  // assume that the pod's scheduler is running.
   explain::Explanation explainPod(std::string_view name, const explain::ExplainOptions& options = {
                                                              {}, {"stowage-scheduler"}}) {
     const auto pod = objects_.find<kubeapi::Pod>("default", name);

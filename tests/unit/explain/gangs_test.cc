@@ -1,4 +1,5 @@
-// Tests what `explain` reports about the members of a gang.
+// Tests what `explain` reports about the members of a gang, which is a group of pods that are
+// scheduled all or nothing.
 #include <gmock/gmock.h>
 
 #include <functional>
@@ -19,7 +20,8 @@ using ::testing::SizeIs;
 
 class ExplainGangTest : public ::testing::Test {
  protected:
-  // Adds a node for each letter, in the rack with that name. Each node fits two members.
+  // Adds one node for each letter of `racks`, and uses the letter as the node's rack label. Each
+  // node fits two members.
   void nodes(const std::string& racks) {
     for (std::size_t i = 0; i < racks.size(); ++i)
       snapshot_.objects.put(testing::makeNode("n" + std::to_string(i))

@@ -22,10 +22,10 @@ class Harm : public ExplainTest {
   std::vector<std::string> proposalsFor(std::string_view pod) { return textsOf(explainPod(pod)); }
 };
 
-TEST_F(Harm, TheControlPlaneComesLastAndKeepsItsTaints) {
+TEST_F(Harm, ProposesTheControlPlaneLastAndNeverRemovesItsTaints) {
   for (const std::string role : {"control-plane", "master", "controlplane", "etcd"}) {
     const std::string key = "node-role.kubernetes.io/" + role;
-    // Some distributions protect the control plane with a taint that has another key.
+    // In some distributions, the control plane's taint does not have the key of its role label.
     for (const std::string& taint : {key, std::string("CriticalAddonsOnly"), std::string("own")}) {
       add(machine("m0").label(key, "true").taint(taint, ""));
       add(machine("w0"));

@@ -1,5 +1,5 @@
 // A property test for unschedulable pods in random clusters. Every proposal must make the pod
-// schedulable, and must need each of its steps.
+// schedulable, and none of its steps may be unnecessary.
 #include "base/rng.h"
 #include "testing/scheduling/random_objects.h"
 #include "unit/explain/explain_harness.h"
@@ -23,8 +23,8 @@ class RandomCluster {
     for (int i = 0; i < 40; ++i) objects_.put(make_.pod("p" + std::to_string(i)).build());
   }
 
-  // Schedules all pods that fit, and returns the others. These are removed from the cluster, so
-  // that each can be explained on its own.
+  // Schedules all pods that fit, and returns the unschedulable pods. It removes those from the
+  // cluster, so that each can be explained on its own.
   std::vector<kubeapi::PodPtr> settle(const simulation::VirtualClusterOptions& options) {
     VirtualCluster cluster(objects_, options);
     cluster.schedule();

@@ -24,7 +24,7 @@ NodeBuilder node(std::string_view name, std::string_view cpu = "4") {
   return makeNode(name).cpu(cpu).memory("16Gi").zone("a");
 }
 
-// In kubernetes#33777, the pod is pending although `kubectl top` shows an idle node.
+// Requests decide whether a pod fits, so it can be pending while `kubectl top` shows an idle node.
 TEST_F(Questions, WhyInsufficientCpuWhenTheNodeIsIdle) {
   add(node("n1"));
   add(makePod("other").cpu("3500m").node("n1"));
@@ -38,8 +38,7 @@ TEST_F(Questions, WhyInsufficientCpuWhenTheNodeIsIdle) {
   EXPECT_EQ(textsOf(found).front(), "lower the cpu request of container main from 1 to 500m");
 }
 
-// In kueue#4329, enough GPUs are free in total. In k8s-device-plugin#165, a pod requests two GPUs,
-// but each node has one.
+// The pod requests two GPUs. Three are free in total, but each node has only one of them.
 TEST_F(Questions, WhyAPodIsPendingIfEnoughResourcesAreFreeInTotal) {
   for (const char* name : {"g1", "g2", "g3"}) {
     add(node(name).allocatable("nvidia.com/gpu", "2"));
@@ -66,7 +65,7 @@ TEST_F(Questions, WhyAPodIsPendingIfNoNodeOffersTheResource) {
   EXPECT_THAT(textsOf(found), ElementsAre(HasSubstr("add a node like n1")));
 }
 
-// kubernetes#53908 asks for a machine-readable list of the filter that rejected each node.
+// The explanation has a machine-readable list of the nodes and the filter that rejected each.
 TEST_F(Questions, WhichFilterRejectedEachNode) {
   add(node("small", "1"));
   add(node("tainted").taint("dedicated", "db"));
@@ -92,7 +91,6 @@ TEST_F(Questions, WhichFilterRejectedEachNode) {
                   "remove the taint dedicated=db:NoSchedule from node tainted"));
 }
 
-// kubernetes#81020 and karpenter-provider-aws#2971 ask which volume conflicts, and in which zone.
 TEST_F(Questions, WhichVolumeInWhichZoneCausesTheConflict) {
   add(node("n1").zone("a"));
   add(node("n2").zone("b"));
@@ -118,8 +116,7 @@ PodBuilder replica(std::string_view name, std::string_view revision) {
   return makePod(name).label("app", "web").label("pod-template-hash", revision).cpu("100m");
 }
 
-// In kubernetes#98215 and kubernetes#116629, a rollout hangs because the spread constraint counts
-// pods of the old revision.
+// The rollout hangs because the spread constraint counts pods of the old revision.
 TEST_F(Questions, WhyARolloutHangsOnSpreadConstraints) {
   add(node("n1").zone("a"));
   add(node("n2").zone("b"));
@@ -137,7 +134,7 @@ TEST_F(Questions, WhyARolloutHangsOnSpreadConstraints) {
   EXPECT_THAT(textsOf(found).front(), HasSubstr("matchLabelKeys: [pod-template-hash]"));
 }
 
-// In kubernetes-sigs/karpenter#2257, the constraint asks for more zones than the cluster has.
+// The constraint's minDomains requires more zones than the cluster has.
 TEST_F(Questions, WhyEvenlySpreadPodsViolateMinDomains) {
   add(node("n1").zone("a"));
   add(node("n2").zone("b"));
@@ -159,7 +156,7 @@ TEST_F(Questions, WhichTopologyKeyWasMeantIfItIsMisspelt) {
               HasSubstr("kubernetes/hostname to kubernetes.io/hostname"));
 }
 
-// In zimmertr/Kubernetes-Manifests#498, tainted nodes count as topology domains.
+// By default, a zone counts as a topology domain even if all its nodes are tainted.
 TEST_F(Questions, WhyTaintedNodesCountInTheSpread) {
   add(node("n1").zone("a"));
   add(node("control-plane").zone("b").taint("node-role.kubernetes.io/control-plane", ""));
@@ -175,7 +172,7 @@ TEST_F(Questions, WhyTaintedNodesCountInTheSpread) {
                                             HasSubstr("b has 0, but only nodes with taints"))))));
 }
 
-// In crane-scheduler#5, a pod is pending and has no events.
+// The scheduler's name is misspelt, so the pod stays pending without any event.
 TEST_F(Questions, WhetherASchedulerOfThatNameRuns) {
   add(node("n1"));
   add(makePod("placed").node("n1"));
@@ -198,7 +195,8 @@ TEST_F(Questions, WhetherASchedulerThatHasPlacedPodsStillRuns) {
   EXPECT_THAT(found.sentence, HasSubstr("has not reported about it for more than 5 minutes"));
 }
 
-// volcano#2558, autoscaler#1627: why did the autoscaler add no node?
+// A new node would be too small once its DaemonSet pod runs. The autoscaler also ignores pods with
+// a very low priority.
 TEST_F(Questions, WhyTheAutoscalerAddsNoNode) {
   add(node("n1", "4"));
   add(makePod("agent").cpu("500m").owner("DaemonSet", "agent").node("n1"));
@@ -212,7 +210,7 @@ TEST_F(Questions, WhyTheAutoscalerAddsNoNode) {
   EXPECT_THAT(explainPod("low").autoscaler->text, HasSubstr("priority below -10"));
 }
 
-// autoscaler#9828: should this pod cause a new node at all?
+// A pending pod needs no new node if it can preempt another pod, or if it fits on an existing node.
 TEST_F(Questions, WhetherANewNodeIsNeeded) {
   add(node("n1"));
   add(makePod("batch").cpu("4").node("n1"));
@@ -228,7 +226,7 @@ TEST_F(Questions, WhetherANewNodeIsNeeded) {
   EXPECT_THAT(fits.proposals, IsEmpty());
 }
 
-// kubernetes#129136, kubernetes#73861: who evicted my pod, for whom, was there a cheaper victim?
+// The explanation of a preempted pod names the preemptor, and the alternative victims.
 TEST_F(Questions, WhoEvictedMyPodAndForWhom) {
   add(node("n1"));
   add(node("n2"));
@@ -244,7 +242,6 @@ TEST_F(Questions, WhoEvictedMyPodAndForWhom) {
   EXPECT_THAT(found.notes, ElementsAre(HasSubstr("Evictions on n2 (default/other) would have")));
 }
 
-// kubernetes#101820: why do all new pods go to one node?
 TEST_F(Questions, WhyAllNewPodsGoToOneNode) {
   add(node("n1"));
   add(node("n2"));
@@ -254,7 +251,6 @@ TEST_F(Questions, WhyAllNewPodsGoToOneNode) {
               AllOf(HasSubstr("runs on n2, which scores highest"), HasSubstr("from Packing")));
 }
 
-// kubernetes#88077: which score made this node win?
 TEST_F(Questions, WhichScoreMadeThisNodeWin) {
   add(node("n1"));
   add(node("n2").label("disk", "ssd"));
@@ -276,11 +272,12 @@ TEST_F(Questions, WhichTermsMakeUpPackingsCostOfANode) {
   add(node("n1"));
   add(makePod("web").cpu("1").memory("4Gi").node("n1"));
   EXPECT_THAT(explainPod("web").notes, ElementsAre(::testing::StartsWith(lead + "opening ")));
-  // A full node would get -200, and the other pod fills a quarter of this node.
+  // The fullness term of a full node is -200. The other pod fills a quarter of this node.
   add(makePod("other").cpu("1").memory("4Gi").node("n1"));
   EXPECT_THAT(explainPod("web").notes, ElementsAre(lead + "fullness -50"));
-  // Pods without a controller are pinned, so `web` is pinned and `replica` is not. The two other
-  // pods add -59 to the -100 of a half-full node.
+  // A pod without a controller, such as `web`, is "pinned": it prevents its node's removal. The
+  // pinning term penalises placing it with an unpinned pod such as `replica`. The fullness term is
+  // -100 for the half-full node, plus -59 for the two other pods on it.
   add(makePod("replica").cpu("1").memory("4Gi").owner("ReplicaSet", "shop").node("n1"));
   EXPECT_THAT(explainPod("web").notes, ElementsAre(lead + "fullness -159, pinning 325"));
 }
@@ -304,8 +301,8 @@ TEST_F(Questions, NominatedPodsReduceTheFreeCapacityOfANode) {
             "default/web asks for 2 cpu, and at most 1 is free on a node (n1)");
 }
 
-// These two settings show that `explain` runs the profile's real filters, and not a copy of their
-// rules.
+// ignoredResources and defaultConstraints both change the explanation. This shows that `explain`
+// runs the profile's real filters, and not a copy of their rules.
 TEST_F(Questions, TheExplanationFollowsThePluginArgumentsOfTheProfile) {
   add(node("n1").zone("a"));
   add(node("n2").zone("b").taint("dedicated", "db"));
@@ -358,7 +355,7 @@ TEST_F(Questions, NoFreeResourcesAreCountedIfNoNodeWasTried) {
   EXPECT_THAT(explainPod("db").sentence, ::testing::EndsWith("\"missing\" not found"));
 }
 
-// docs/reference/explain.md documents these fields, so they must stay.
+// docs/reference/explain.md documents these fields, so they must not be renamed or removed.
 TEST_F(Questions, JsonKeepsItsFields) {
   add(node("n1"));
   add(makePod("placed").cpu("3").node("n1"));

@@ -14,7 +14,8 @@ using ::testing::Not;
 
 class Redaction : public ExplainTest {
  protected:
-  // One node is too small, one has a taint, and on two the pod's port is taken.
+  // The pod `mine` fits nowhere: one node is too small, one is tainted, and its host port is in use
+  // on the other two.
   Redaction() {
     add(makeNode("secret-small").cpu("1").memory("8Gi"));
     add(makeNode("secret-gpu.example.com")

@@ -57,7 +57,7 @@ TEST_F(Requests, ContainersStayWithinTheRequestOfThePod) {
             "lower the cpu request of the pod from 8 to 4 and of container main from 6 to 4");
 }
 
-TEST_F(Requests, TheLimitOfADeviceFollowsItsRequest) {
+TEST_F(Requests, LowersTheLimitOfADeviceTogetherWithItsRequest) {
   EXPECT_THAT(stepsFor(web().request("a.test/b", "3").limit("a.test/b", "3")).at(0).command,
               HasSubstr(R"({"limits":{"a.test/b":"2"},"requests":{"a.test/b":"2"}})"));
 }

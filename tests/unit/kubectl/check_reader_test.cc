@@ -30,7 +30,8 @@ std::string configMapWith(const std::string& fields) {
          fields + R"("}})";
 }
 
-// An API server that lets the scheduler do everything but read volumes.
+// Responds like an API server on which the scheduler has all permissions except those for
+// PersistentVolumes.
 testing::ScriptedApiClient::Answer answerTo(const testing::AskedCall& call) {
   const auto asks = [&](std::string_view part) {
     return call.path.find(part) != std::string::npos;
@@ -216,7 +217,7 @@ TEST(ClusterInputTest, NamesAllRequiredPermissionsIfAListIsForbidden) {
   EXPECT_THAT(snapshot.error().message(), HasSubstr("list namespaces, nodes and pods"));
 }
 
-TEST(CheckReaderTest, CommandsFollowTheVersionThatTheServerEmulates) {
+TEST(CheckReaderTest, UsesTheVersionThatTheServerEmulates) {
   testing::ScriptedApiClient api;
   api.otherwise([](const testing::AskedCall& call, const std::stop_token&) {
     return call.path == "/version" ? R"({"major": "1", "minor": "37", "emulationMinor": "36"})"
@@ -318,7 +319,7 @@ TEST(CheckReaderTest, PermissionsForResourceClaimsAreOptional) {
       << "one note for each value is enough";
 }
 
-TEST(CheckReaderTest, FindsBetaPoliciesAndReportsNoBindingOnlyIfItMayListThem) {
+TEST(CheckReaderTest, FindsBetaPoliciesAndReportsAMissingBindingOnlyIfBindingsAreReadable) {
   for (const bool may_list : {true, false}) {
     testing::ScriptedApiClient api;
     api.otherwise([may_list](const testing::AskedCall& call,
@@ -352,7 +353,7 @@ TEST(CheckReaderTest, RemembersWhatItMayNotRead) {
   }
 }
 
-TEST(CheckReaderTest, JudgesLeasesByTheClockOfTheApiServer) {
+TEST(CheckReaderTest, ChecksLeaseExpiryWithTheClockOfTheApiServer) {
   const auto report = [](const std::string& server_time, const char* local_time) {
     testing::ScriptedApiClient api;
     api.otherwise([&](const testing::AskedCall& call,

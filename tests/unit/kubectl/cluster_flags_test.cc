@@ -1,4 +1,5 @@
-// Tests that printed commands get the flags that select the same cluster as the user's command.
+// Tests that suggested commands repeat the user's flags, such as --context, so that they reach the
+// same cluster.
 #include "cmd/kubectl-stowage/cluster_flags.h"
 
 #include <gmock/gmock.h>
@@ -25,7 +26,7 @@ TEST(ClusterFlags, AreQuotedAndContainNoCredential) {
       " --context='my trial' --server=https://example.test:6443/k8s --proxy-url=http://proxy.test");
 }
 
-// "%" marks where the flags belong.
+// In each string, "%" marks where the flags must be inserted.
 TEST(ClusterFlags, AreAddedOnceToEachCommandInAMessageFromTheCluster) {
   shell::Terminal terminal({{"--context", "", "c"}});
   for (std::string expected :
@@ -60,7 +61,7 @@ TEST(ClusterFlags, AreNotAddedToASentenceThatMentionsKubectl) {
   EXPECT_EQ(::testing::internal::GetCapturedStdout(), sentence);
 }
 
-TEST(ClusterFlags, AndTheNamespaceAreInTheHintForAMissingName) {
+TEST(ClusterFlags, AreAddedWithTheNamespaceToTheHintForAMissingName) {
   const char* argv[] = {"kubectl-stowage", "status", "-n", "shop", "--context=c"};
   EXPECT_THAT(std::get<program::EarlyExit>(parseCommand(5, argv)).text,
               ::testing::HasSubstr("kubectl get statefulgroups -n shop --context=c lists them"));

@@ -26,8 +26,8 @@ using ::testing::IsEmpty;
 using ::testing::Not;
 using ::testing::StartsWith;
 
-// This fake API server looks up its response by the last segment of the path, and otherwise returns
-// 404.
+// This fake API server looks up its response by the last segment of the path. It returns 404 for
+// unknown paths.
 struct WebhookApiServer final : k8sclient::ApiClient {
   k8sclient::ApiResult<std::string> call(k8sclient::Method, const std::string& path,
                                          std::string_view body, std::string_view,
@@ -56,7 +56,7 @@ struct WebhookApiServer final : k8sclient::ApiClient {
   std::string refused = "nothing";    // Access reviews that contain this text are denied.
 };
 
-// The scheduler starts with a working webhook.
+// Each test starts with an installed scheduler whose webhook works.
 class Evictions : public ::testing::Test {
  protected:
   Evictions() {
@@ -195,7 +195,7 @@ TEST_F(Evictions, AWorkingWebhookPassesEvenIfItsObjectsCannotBeRead) {
   EXPECT_THAT(report(), StartsWith("good"));
 }
 
-TEST_F(Evictions, TheCertificateThatExpiresLastDecidesForTheBundle) {
+TEST_F(Evictions, TheCaBundleIsValidUntilItsLastCertificateExpires) {
   setBundle(certificateFor(days(365)) + certificateFor(days(-1)));
   EXPECT_THAT(report(), StartsWith("good"));
   setBundle(certificateFor(days(10)));

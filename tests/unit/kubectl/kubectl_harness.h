@@ -1,6 +1,6 @@
-// The fixture provides the StatefulGroup ns/db under a simulated operator, as kubectl-stowage reads
-// it. expectGolden() compares text with a file in tests/golden/kubectl, or rewrites the file if
-// STOWAGE_UPDATE_GOLDEN=1.
+// The fixture runs a simulated operator for the StatefulGroup ns/db, and returns the objects that
+// kubectl-stowage would read. expectGolden() compares text with a file in tests/golden/kubectl, or
+// rewrites the file if STOWAGE_UPDATE_GOLDEN=1.
 #pragma once
 
 #include <gmock/gmock.h>

@@ -11,7 +11,7 @@
 namespace stowage::kubectl {
 namespace {
 
-TEST(LineWidth, TextWrapsUnderItsMarkerAndCommandsStayWhole) {
+TEST(LineWidth, WrappedTextIsIndentedAfterItsPrefixAndCommandsAreNotWrapped) {
   shell::Terminal terminal;
   EXPECT_EQ(fitted("note: one two three four 31 % five\nshort\n", 27),
             "note: one two three four\n      31 % five\nshort\n");

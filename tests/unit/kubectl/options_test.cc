@@ -49,7 +49,7 @@ program::EarlyExit refused(const std::vector<const char*>& words) {
   return early != nullptr ? *early : program::EarlyExit{-1, "it was understood"};
 }
 
-TEST(OptionsTest, VerbsTakeFlagsBeforeAndAfter) {
+TEST(OptionsTest, FlagsAreAcceptedBeforeAndAfterTheVerb) {
   const Understood rollback({"rollback", "db", "-n", "ns", "--to-revision", "3"});
   const Options& options = rollback.verb().options();
   EXPECT_EQ(options.verb, Verb::kRollback);
@@ -130,7 +130,7 @@ TEST(OptionsTest, ARequestTimeoutIsSecondsOrADurationAndZeroIsNone) {
   EXPECT_GT(timeout("--request-timeout=0"), std::chrono::hours(24));
 }
 
-TEST(OptionsTest, HelpBeginsWithSimulateAndOnlyOptionsListsTheFlagsOfKubectl) {
+TEST(OptionsTest, HelpListsTheVerbsInOrderAndLeavesKubectlFlagsToTheOptionsVerb) {
   const std::string help = refused({"--help"}).text;
   std::size_t last = 0;
   for (const std::string verb :

@@ -70,7 +70,7 @@ TEST_F(Savings, ReportsTheSavingFromPlacementEvenIfNoPodMayMoveNow) {
             HasSubstr("- 3 workloads with a single ready replica keep 3 nodes")));
 }
 
-TEST_F(Savings, TheRebalancerSavesNothingIfKubeSystemPodsKeepTheNodes) {
+TEST_F(Savings, TheRebalancerSavesNothingIfEveryNodeRunsAKubeSystemPod) {
   for (const char* node : {"a", "b", "c", "d"}) {
     addNode(node);
     add(replica("dns", node).ns("kube-system"));

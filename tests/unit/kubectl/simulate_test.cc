@@ -150,7 +150,7 @@ TEST(SimulateAnswer, PoliciesWithTheSameWaitingPodShareOneLine) {
   EXPECT_THAT(text, HasSubstr("\nkube-scheduler, MostAllocated: default/other waits"));
 }
 
-TEST(SimulateAnswer, EveryFormSaysWhatWasReadAndWhatIsMissing) {
+TEST(SimulateAnswer, EveryOutputFormatSaysWhatWasReadAndWhatIsMissing) {
   SmallCluster cluster = someCluster();
   cluster.snapshot.input = {"dump.txt", {{.message = "no budgets", .command = "kubectl get pdb"}}};
   for (const Question& question : allQuestions()) {
@@ -182,7 +182,7 @@ TEST(SimulateAnswer, SavingsAndPlansAreWithheldIfEssentialInputIsMissing) {
   EXPECT_THAT(codes(), ElementsAre(0, 0, 2, 0));
 }
 
-TEST(SimulateAnswer, NamesThePodsThatKeepNodesAndSummarisesLongLists) {
+TEST(SimulateAnswer, NamesThePodsThatBlockNodeRemovalAndSummarisesLongLists) {
   SmallCluster cluster;
   for (int i = 0; i < 20; ++i) {
     const std::string node = "n" + std::to_string(i);

@@ -254,7 +254,7 @@ TEST(AdviceTest, EveryFailedConditionGetsANextStep) {
   EXPECT_EQ(adviceFor(paused), "kubectl stowage resume db -n ns");
 }
 
-TEST(AdviceTest, ACommandInAConditionIsShownWholeAndGoesFirst) {
+TEST(AdviceTest, PointsToACommandInAConditionWhichIsNotTruncated) {
   GroupReport report = saying("Available", "QuorumLost");
   report.conditions.back().message = std::string(300, 'x') + ": kubectl exec db-0-1 -- promote";
   EXPECT_EQ(adviceFor(report), "see the command in the condition Available");

@@ -23,8 +23,8 @@ struct Case {
   std::int64_t least;
 };
 
-// The expected values follow from upstream's rules: each resource's score is rounded down, and so
-// is the weighted mean.
+// The expected values follow kube-scheduler, which rounds down both the score of each resource and
+// the weighted mean.
 TEST(AllocatedScores, MatchUpstreamsIntegerArithmetic) {
   ClusterState names;
   const ResourceId gpu = names.acquireResource("nvidia.com/gpu");

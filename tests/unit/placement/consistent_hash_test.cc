@@ -67,7 +67,8 @@ class Ring {
 constexpr std::size_t kNodes = 100;
 constexpr std::size_t kKeys = 200 * kNodes;
 
-// Removes a node. Returns the number of keys that move, divided by the number that the node had.
+// Removes a node. Returns the number of keys that move, divided by the number of keys that were on
+// that node.
 double movedWithout(NodeIndex lost, double epsilon) {
   Ring ring(kNodes, epsilon);
   const std::vector<NodeIndex> before = ring.place(kKeys);
@@ -106,8 +107,8 @@ TEST(ConsistentHash, TheLoadCapIsProportionalToCapacity) {
   EXPECT_LE(ring.largestLoad(), 1.05);
 }
 
-// Ten replicas share a key, so they fill nodes up to the load cap in the order of that key's
-// ranking.
+// Each key ranks the nodes in its own order. Ten replicas share a key, so they fill the nodes in
+// that order, each node up to the load cap.
 TEST(ConsistentHash, PodsWithOneKeyFillNodesInRankOrder) {
   Ring ring(10, 0.5);
   ring.place(40);  // the mean is 4 pods per node, so the cap is 6

@@ -1,3 +1,5 @@
+// Tests DeviceValue, which rates the free part of a shared device by how well typical pods can use
+// it. Demand is given as pairs of a request size and a number of pods.
 #include "placement/packing/device_value.h"
 
 #include <gtest/gtest.h>
@@ -19,7 +21,8 @@ TEST(DeviceValue, ARemainderThatNoPodCanUseHasNoValue) {
 }
 
 TEST(DeviceValue, ASmallRemainderHasValueOnlyIfManyPodsFitIt) {
-  // Large pods leave more gaps of 190 shares than small pods can fill, so a gap has no value.
+  // Each large pod leaves 190 of a device's 1,000 shares free. There are too few small pods to fill
+  // those gaps, so a gap has no value.
   const DeviceValue rare(1000, {{810, 100}, {190, 10}});
   EXPECT_NEAR(worth(rare, 190), 0, 1e-5);
   const DeviceValue frequent(1000, {{810, 10}, {190, 1000}});

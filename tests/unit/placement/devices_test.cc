@@ -26,7 +26,7 @@ TEST(Devices, AShareMustFitOnASingleDevice) {
   EXPECT_FALSE(devices.fits(7, 500)) << "a node without devices";
 }
 
-TEST(Devices, AShareTakesTheFullestDeviceThatHasRoomUnlessOneIsNamed) {
+TEST(Devices, AShareUsesTheFullestDeviceThatFitsUnlessADeviceIsGiven) {
   Devices devices(kGpu, 1000);
   devices.setCount(0, 3);
   EXPECT_EQ(devices.take(0, 300, 1), DeviceSet{2});

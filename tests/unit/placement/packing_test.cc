@@ -24,8 +24,8 @@ Requests pod(std::int64_t cpu, std::int64_t memory) {
   return Requests{{{kCpu, cpu}, {kMemory, memory}}, cpu, memory};
 }
 
-// Minimal cluster facts: every pod is a workload pod, and the typical pods come only from
-// arrived(). A core and a GiB of memory are both 1,000 units.
+// A minimal ClusterFacts that counts every pod as a workload pod. It lists no running pods, so the
+// score learns the typical pods only from arrived(). A core and a GiB are each 1,000 units.
 class BareFacts final : public ClusterFacts {
  public:
   BareFacts(const ClusterState& state, ResourceId gpu) : state_(state), gpu_(gpu) {}
@@ -233,7 +233,7 @@ RC_GTEST_PROP(PackingProperty, CachedTermsNeverChangeTheScore, ()) {
   weights.quantum = *rc::gen::element<std::int64_t>(0, 1, 100, 1'000'000);
   weights.window = *rc::gen::element<std::size_t>(0, 1, 8, 1024);
   PackingScore warm(state, facts, weights);
-  // `cold` takes the same snapshots, but caches no terms because it scores only at the end.
+  // `cold` sees the same pods as `warm`, but has no cached terms because it scores only at the end.
   PackingScore cold(state, facts, weights);
   const int nodes = *rc::gen::inRange(1, 6);
   for (int i = 0; i < nodes; ++i) {

@@ -1,4 +1,5 @@
-// Tests that selectRandom draws nodes uniformly, and that two choices per pod balance the load.
+// Tests that selectRandom draws nodes uniformly, and that picking the better of two random nodes
+// balances the load.
 #include "placement/random/random.h"
 
 #include <gmock/gmock.h>

@@ -79,7 +79,8 @@ TEST_P(ScoreIndexProperty, MatchesTheBruteForceSearchAfterEveryChange) {
   }
 }
 
-// The sizes lie around the boundaries of the index's blocks and groups, or span several groups.
+// The index divides nodes into blocks, and blocks into groups. These node counts are near the size
+// of a block or a group, or span several groups.
 INSTANTIATE_TEST_SUITE_P(Sizes, ScoreIndexProperty,
                          ::testing::Values(1, 15, 16, 17, 383, 384, 385, 1000, 2000));
 

@@ -1,5 +1,6 @@
-// Applies random changes to a cluster. The cached choice must always equal the naive choice, and
-// the requested amounts must equal sums that are recomputed from the pods.
+// Applies random changes to a cluster. ShapeCache must always choose the same node as a search
+// without a cache, and each node's requested amounts must equal the sum over its pods. A shape
+// stands for all pods with the same scheduling requirements.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
@@ -20,8 +21,8 @@ namespace {
 constexpr int kShapes = 5;
 constexpr int kNames = 4;  // the number of scalar resources
 
-// Filters by resources and by a node label. The three scores depend on the node's fullness, on the
-// label plus a value of the shape, and on a value that all nodes share.
+// Filters by resources and by a node label. The first score depends on the node's fullness, the
+// second on the label and a per-shape value, and the third on a value that all nodes share.
 class ModelRules : public NodeRules {
  public:
   explicit ModelRules(const ClusterState& state) : state_(state) {}

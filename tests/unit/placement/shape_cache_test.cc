@@ -1,3 +1,5 @@
+// Tests ShapeCache, which caches the filter results and scores of each node for each shape. A shape
+// stands for all pods with the same scheduling requirements.
 #include "placement/shape_cache.h"
 
 #include <gmock/gmock.h>

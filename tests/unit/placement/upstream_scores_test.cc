@@ -30,7 +30,7 @@ class OneNode {
     state_.setAllocatable(index_, requests(allocatable).amounts);
     state_.place(index_, requests(there));
   }
-  // A zero counts as an explicit request, so the default requests for scoring do not apply.
+  // A zero counts as an explicit request, so scoring does not replace it with the default request.
   [[nodiscard]] Requests requests(const Amounts& amounts) const {
     Requests requests;
     const std::vector<Amount> all = {{kCpu, amounts.cpu},
@@ -54,7 +54,7 @@ class OneNode {
   NodeIndex index_ = 0;
 };
 
-// Returns the resource set that a row of the tables below selects by number.
+// Returns the resources for `set`, which is the first column of the tables below.
 std::vector<ResourceId> resourcesOf(std::int64_t set, ResourceId gpu) {
   switch (set) {
     case 0:

@@ -50,8 +50,8 @@ TEST(Compare, ReschedulesAllPodsExceptThoseOfDaemonSets) {
   EXPECT_NEAR(comparison.occupations.front().loads.front().cpu, 1.1 / 4, 1e-9);
 }
 
-// An input file may lack ResourceClaims and PersistentVolumeClaims, but their pods still occupy
-// nodes.
+// A pod cannot be simulated if the input file lacks its ResourceClaim or PersistentVolumeClaim, but
+// it still occupies its node.
 TEST(Compare, PodsThatCannotBeSimulatedKeepTheirNodesInUse) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").node("n3");

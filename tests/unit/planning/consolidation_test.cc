@@ -23,7 +23,8 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-// In a cluster of a few nodes, spare capacity for a node failure would prevent every removal.
+// Plans normally keep headroom, which is spare capacity for a node failure. In a cluster of a few
+// nodes, that would prevent every removal.
 const SavingOptions kNoHeadroom{.relax = {.headroom = true}};
 
 TEST(PlanRemovals, RemovesTheEmptiestNodesAndMovesEachPodOnce) {
@@ -66,7 +67,7 @@ TEST(PlanRemovals, RemovesSmallNodesBesideAnEmptierLargeOneThatMustStay) {
   EXPECT_EQ(plan.kept[0].node, "large");
 }
 
-// By resources alone n1 could be removed, but its pod has a node selector for it.
+// The other nodes have capacity for the pod on n1, but its node selector matches only n1.
 TEST(PlanRemovals, KeepsANodeWhosePodFitsNowhereElse) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").node("n3");
@@ -84,7 +85,7 @@ TEST(PlanRemovals, KeepsANodeWhosePodFitsNowhereElse) {
   EXPECT_EQ(plan.steps[0].moves[0].to, "n1");
 }
 
-// The question of karpenter#9207: why can none of fifty half-empty nodes be removed?
+// None of the fifty half-empty nodes can be removed, because of a budget or a lack of CPU.
 TEST(PlanRemovals, SaysWhyHalfEmptyNodesStay) {
   SmallCluster cluster;
   for (int i = 0; i < 50; ++i) {

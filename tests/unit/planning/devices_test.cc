@@ -94,7 +94,7 @@ TEST_F(SimulatedDevicesTest, PodsShareANamedClaimWhichKeepsItsDevices) {
   EXPECT_EQ(fitJob(3, kShared, claim).more, 4U);
 }
 
-TEST_F(SimulatedDevicesTest, ClassesAndDevicePluginsServeAnExtendedResource) {
+TEST_F(SimulatedDevicesTest, DeviceClassesAndDevicePluginsBothProvideAnExtendedResource) {
   node("n1", 3).pluginNode("n2", 2);
   EXPECT_EQ(fitJob(1, kExtended).more, 4U);
   EXPECT_EQ(fitJob(1, kExtended, object("DeviceClass", "gpu", "spec: {}")).more, 1U);
@@ -234,7 +234,7 @@ TEST_F(SimulatedDevicesTest, ComparisonsReschedulePodsWithClaimsButPlansNeverMov
   for (const Blocker& blocker : plan.kept) EXPECT_EQ(blocker.cause, Cause::kResourceClaims);
 }
 
-TEST_F(SimulatedDevicesTest, APodOfADevicePluginMovesOnlyToADevicePlugin) {
+TEST_F(SimulatedDevicesTest, APodThatUsesADevicePluginIsNotMovedToADraNode) {
   pluginNode("n1", 1)
       .pod("a", "n1", kExtended)
       .node("n2", 4)

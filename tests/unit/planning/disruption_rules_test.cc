@@ -183,7 +183,7 @@ TEST(EvictionApi, EvaluatesDisruptionBudgetsLikeTheApiServer) {
   EXPECT_TRUE(evicts(PodBuilder(unready).phase("Pending"), used_up, 2));
 }
 
-TEST(DisruptionRulesOfPeers, AMemberMovesIfItsShardHasAnotherOne) {
+TEST(DisruptionRulesOfPeers, AStatefulGroupMemberMayMoveOnlyIfItsShardHasAnotherMember) {
   SmallCluster cluster;
   cluster.node("n1");
   for (const std::string name : {"0a", "0b", "1a"}) {
@@ -199,7 +199,7 @@ TEST(DisruptionRulesOfPeers, AMemberMovesIfItsShardHasAnotherOne) {
   EXPECT_EQ(blockers[0].cause, Cause::kOnlyReplica);
 }
 
-TEST(DisruptionRulesOfPeers, PodsThatShareASingleNodeClaimStay) {
+TEST(DisruptionRulesOfPeers, PodsThatShareAReadWriteOnceClaimMayNotMove) {
   for (const auto& [mode, staying] : {std::pair("ReadWriteOnce", 2), {"ReadWriteMany", 0}}) {
     SmallCluster cluster;
     snapshot::ClusterObjects& objects = cluster.node("n1").snapshot.objects;

@@ -100,7 +100,7 @@ TEST(Fit, CountsCopiesOfSeveralWorkloads) {
   EXPECT_EQ(found.more, 1U);
 }
 
-// The question of kubernetes#32677: if a DaemonSet requests more, do all other pods still fit?
+// This shows whether the other pods still fit after a DaemonSet raises its requests.
 TEST(Fit, ADaemonSetReplacesItsPodsOnEveryNodeThatSuitsIt) {
   SmallCluster cluster;
   cluster.node("roomy").node("full").pod("web", "full", "3");

@@ -1,5 +1,5 @@
-// Tests how simulations handle gangs in the input, manifests, drains and comparisons. Each test
-// runs for all four ways to declare a gang.
+// Tests how simulations handle gangs (pods that are scheduled all or nothing) in the input,
+// manifests, drains and comparisons. Each test runs for all four ways to declare a gang.
 #include "simulation/gangs.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,6 @@
-// Tests the guarantees that plans of `simulate` and of the rebalancer give, and which savings
-// count. tests/plans checks the guarantees on random clusters.
+// Both `simulate` and the rebalancer plan which nodes to remove. These tests check the guarantees
+// of those plans, and which removals count as savings. tests/plans checks the guarantees on random
+// clusters.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -37,8 +38,8 @@ class Plans : public ::testing::TestWithParam<bool> {
   static constexpr const char* kHost = "kubernetes.io/hostname";
   using Names = std::vector<std::string>;
 
-  // Most tests have so few nodes that spare capacity for a node failure would prevent every
-  // removal.
+  // Plans normally keep headroom, which is spare capacity for a node failure. Most tests have so
+  // few nodes that it would prevent every removal.
   Plans() { options_.relax.headroom = true; }
 
   static NodeBuilder sized(const std::string& name, int cores) {
@@ -88,7 +89,7 @@ class Plans : public ::testing::TestWithParam<bool> {
     }
     return pod.spec.node_name;
   }
-  // Returns "Cause: explanation" for each node that stays.
+  // Returns "Cause: explanation" for each node that the plan does not remove.
   [[nodiscard]] Names reasons() const {
     Names all;
     for (const Blocker& kept : plan_.kept)
@@ -123,7 +124,6 @@ TEST_P(Plans, NeverPutTheMajorityOfAnotherOperatorsMovablePodsOnOneNode) {
   EXPECT_THAT(plan(), IsEmpty());
 }
 
-// This case comes from karpenter-provider-aws#8914.
 TEST_P(Plans, NeverMoveAPodAwayFromAPodWhoseAffinityRequiresIt) {
   options_.relax = {.zones = true, .headroom = true, .preferences = true};
   for (const char* name : {"a1", "a2"}) add(sized(name, 4).zone("a"));
@@ -181,7 +181,8 @@ TEST_P(Plans, KeepCapacityForANodeFailureUnlessThatIsRelaxed) {
   EXPECT_THAT(reasons(), Each(namesRelaxation("headroom", "Headroom")));
 }
 
-// The replicas have anti-affinity, so a failed one can only be replaced on a node that has none.
+// The replicas have anti-affinity, so the replacement of a failed replica needs a node that runs no
+// other replica.
 TEST_P(Plans, CountHeadroomOnlyOnNodesThatPassThePodsFilters) {
   add({"n1", "n2", "n3", "n4", "n5"}, 16);
   run("apart", {"n1", "n2", "n3"}, wanting("1").antiAffinity("app=apart", kHost));
@@ -204,7 +205,6 @@ TEST_P(Plans, RespectPreferredAntiAffinityUnlessThatIsRelaxed) {
   EXPECT_THAT(plan(), SizeIs(2));
 }
 
-// This case comes from karpenter-provider-aws#4907.
 TEST_P(Plans, LetTheSkewOfAScheduleAnywayConstraintGrowUpToMaxSkew) {
   Names nodes;
   for (int i = 0; i < 12; ++i) nodes.push_back("n" + std::to_string(i));
@@ -249,7 +249,6 @@ TEST_P(Plans, KeepAPodWhoseTemplateNamesItsNode) {
   EXPECT_THAT(reasons(), Contains(HasSubstr("FixedNode")));
 }
 
-// This case comes from kubernetes#96859.
 TEST_P(Plans, KeepAPodWithAHostPathPersistentVolumeUnlessItIsMovable) {
   add({"n1", "n2"}, 4);
   add(sized("disk", 16));
@@ -280,8 +279,9 @@ TEST_P(Plans, DoNotOverloadANodeWithPodsThatHaveNoRequests) {
   for (const NodeLoad& load : plan_.saving.after) EXPECT_LE(load.pods, 10U);
 }
 
-// The pod without requests moves first, and then needs the capacity that `large` would take.
-TEST_P(Plans, GoOnWithTheNextNodeIfTheBestOneIsCrowded) {
+// The pod without requests moves first. Plans assume that it needs some capacity on its new node,
+// so `large` must go to another node.
+TEST_P(Plans, UseTheNextBestNodeIfAPodWithoutRequestsNeedsTheBestOne) {
   const PodBuilder stays = wanting("1").annotation("stowage.dev/movable", "false");
   add({"full", "roomy"}, 4);
   add({"n1", "n2"}, 8);
@@ -311,7 +311,7 @@ TEST_P(Plans, MoveNoPodNextToAPodWithTheLeaveCapacityAnnotation) {
   EXPECT_THAT(reasons(), Contains(HasSubstr("must follow")));
 }
 
-TEST_P(Plans, LeaveRoomForANodeBoundPodToGrow) {
+TEST_P(Plans, LeaveCapacityForLargerRequestsOfAPodThatCannotChangeNodes) {
   add({"disk", "n1"}, 4);
   run("db", {"disk"}, wanting("2").nodeSelector(kHost, "disk"), "StatefulSet");
   run("web", {"n1"}, marked(wanting("1501m")));
@@ -356,7 +356,7 @@ TEST_P(Plans, NameADaemonSetThatLosesItsLastPod) {
   EXPECT_THAT(plan_.saving.notes, Not(Contains(HasSubstr("default/logs"))));
 }
 
-// This case comes from karpenter-provider-aws#7979.
+// Emptying a node saves nothing if the node is prepaid, or if no autoscaler removes it.
 TEST_P(Plans, EmptyOnlyNodesWhoseRemovalSavesMoneyAndFillTheOthers) {
   for (const bool prepaid : {false, true}) {
     SCOPED_TRACE(prepaid);
@@ -395,7 +395,6 @@ TEST_P(Plans, MoveNoPodToAnExpensiveNodeThatOnlyRunsAJob) {
   EXPECT_FALSE(podsByNode("web").contains("dear"));
 }
 
-// This case comes from autoscaler#8187.
 TEST_P(Plans, UseAnEmptyNodeIfThatFreesAMoreExpensiveOne) {
   add({"n1", "n2", "n3"}, 4);
   add(sized("gpu", 32).allocatable("nvidia.com/gpu", "4"));

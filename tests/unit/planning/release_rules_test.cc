@@ -1,5 +1,6 @@
-// Tests which pods qualify for startFirst, using manifests as users write them, and how much
-// startFirst adds to a saving.
+// Tests which pods qualify for startFirst, and how much it adds to a saving. startFirst releases
+// (detaches) a pod from its ReplicaSet, so that a replacement starts before the pod is evicted. The
+// inputs are manifests as users write them.
 #include "planning/rules/release_rules.h"
 
 #include <fmt/format.h>
@@ -153,7 +154,7 @@ TEST(ReleaseRules, APodThatSelectsASingleNodeIsNotReleased) {
             "FixedNode");
 }
 
-TEST(ReleaseRules, NoAutoscalerMayAddAReplicaForTheExtraPod) {
+TEST(ReleaseRules, APodIsNotReleasedIfTheExtraPodCouldTriggerAScaleUp) {
   const auto with = [](const std::string& metric, const std::string& current = "",
                        const std::string& more = "maxReplicas: 5") {
     return causeBeside("HorizontalPodAutoscaler",
@@ -178,7 +179,7 @@ TEST(ReleaseRules, NoAutoscalerMayAddAReplicaForTheExtraPod) {
             "Autoscaler");
 }
 
-TEST(ReleaseRules, ACopyOfAReleasedPodIsNotReleased) {
+TEST(ReleaseRules, ACopyOfAReleasedPodDoesNotCountAsReleased) {
   kubeapi::Pod pod;
   pod.meta.uid = "own";
   pod.meta.annotations.set(snapshot::kReleased, R"({"uid":"own","hash":"h","replicaSet":"web-h"})");

@@ -20,7 +20,7 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 using ::testing::Pair;
 
-// Three nodes with 16 cores and 64 GiB each run one small pod.
+// The cluster has three nodes with 16 cores and 64 GiB. Each node runs one small pod.
 class RightSize : public ::testing::Test {
  protected:
   static constexpr const char* kType = "node.kubernetes.io/instance-type";

@@ -1,3 +1,4 @@
+// Tests the detection of hot nodes, whose measured CPU or memory usage stays high.
 #include "rebalancing/hot_nodes.h"
 
 #include <fmt/format.h>

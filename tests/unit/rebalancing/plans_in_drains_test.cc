@@ -1,4 +1,5 @@
-// A released pod and its surge pod count as one replica in every plan.
+// During a drain, Stowage releases (detaches) a pod from its ReplicaSet, which then creates a
+// replacement, the surge pod. Every plan must count the two pods as one replica.
 #include <gmock/gmock.h>
 
 #include "planning/questions/removal.h"
@@ -10,7 +11,7 @@ namespace {
 
 class PlansInDrains : public StartFirst {
  protected:
-  // Only node a, and the nodes that addLargeNode() adds, are large enough for the pod.
+  // Releases a pod that fits only on node a and on the nodes that addLargeNode() adds.
   void releaseLargePod(bool over_quota = false) {
     ModelWorkload& web =
         cluster.add(makePod("web").owner("Deployment", "web").cpu("8").edit(), {"a"});

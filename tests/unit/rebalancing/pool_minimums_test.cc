@@ -107,7 +107,7 @@ TEST(NodeGroupsTest, MatchesTheNamesOfEachPlatform) {
     EXPECT_TRUE(members[i] == std::vector{cases[i].second}) << cases[i].first;
 }
 
-TEST(NodeGroupsTest, GuessesOnlyIfOneGroupAccountsForAllOtherNodes) {
+TEST(NodeGroupsTest, AssignsUnmatchedNodesOnlyIfOneGroupAccountsForAllOfThem) {
   const auto first_of = [](const std::vector<snapshot::AutoscalerStatus::Group>& groups) {
     return planning::nodesOfGroups({groups}, {makeNode("ip-1").build(), makeNode("ip-2").build()})
         .front()

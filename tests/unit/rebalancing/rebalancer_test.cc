@@ -1,4 +1,4 @@
-// Tests of the rebalancer together with the scheduler, each for one specific situation.
+// Tests the rebalancer, which moves pods to empty their nodes, together with the scheduler.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -34,7 +34,8 @@ class RebalancerTest : public ::testing::Test {
     pod.edit().meta.annotations.set("stowage.dev/movable", "true");
     return pod;
   }
-  // Headroom is relaxed, because spare capacity for a node failure would keep all three nodes.
+  // Headroom (spare capacity for a node failure) is not required, because it would prevent the
+  // removal of any of the three nodes.
   void configure(const std::string& more, const std::string& mode = "Enabled") {
     cluster.configure("rebalancing: {interval: 1m, relax: [Headroom], mode: " + mode + ", " + more +
                       "}");
@@ -75,7 +76,7 @@ class RebalancerTest : public ::testing::Test {
 
 TEST_F(RebalancerTest, AMoveMayStrandResourcesIfThatEmptiesTheNode) {
   cluster.add(makePod("cache").owner("Job", "cache").memory("8Gi").edit(), {"c"});
-  // The profile alone would put `first` on b, which is the only node where `second` fits.
+  // The scheduler's scores prefer b for `first`, but b is the only node where `second` fits.
   const ModelWorkload& first =
       cluster.add(movable("first").cpu("1500m").memory("8Gi").edit(), {"a"});
   const ModelWorkload& second = cluster.add(movable("second").cpu("2100m").edit(), {"a"});
@@ -84,7 +85,7 @@ TEST_F(RebalancerTest, AMoveMayStrandResourcesIfThatEmptiesTheNode) {
   EXPECT_THAT(nodesOf(second), ElementsAre("b"));
 }
 
-TEST_F(RebalancerTest, PrefersTheEmptiestNodesToThoseWithFewestPodsIfThatFreesMore) {
+TEST_F(RebalancerTest, EmptiesTwoNodesWithSmallPodsRatherThanOneWithALargePod) {
   const auto add = [&](const std::string& name, const char* cpu, const std::string& on) {
     PodBuilder pod = movable(name);
     pod.edit().spec.node_selector.set("topology.kubernetes.io/zone", "2");
@@ -93,14 +94,15 @@ TEST_F(RebalancerTest, PrefersTheEmptiestNodesToThoseWithFewestPodsIfThatFreesMo
   add("large", "2", "a");
   for (const char* name : {"d", "e"}) {
     cluster.setNode(node(name));
-    // Zone 2 has one node, so these pods also need room to grow there.
+    // These pods can run only on c, so the plan also keeps capacity there for their requests to
+    // grow.
     for (const char* pod : {"one-", "two-"}) add(std::string(pod) + name, "300m", name);
   }
   cluster.run(10min);
   EXPECT_EQ(metric("empty_nodes"), 2);
 }
 
-TEST_F(RebalancerTest, DryRunShowsWhatEnabledDoes) {
+TEST_F(RebalancerTest, DryRunPlansTheMoveThatEnabledModeCarriesOut) {
   const ModelWorkload& workload = web();
   configure("", "DryRun");
   cluster.run(5min);
@@ -336,7 +338,8 @@ TEST_F(RebalancerTest, LogsEveryDroppedStepWithItsReason) {
   ::testing::internal::CaptureStderr();
   cluster.run(10min);
   const std::string log = ::testing::internal::GetCapturedStderr();
-  // The third step starts in place of the second. Then a new plan replaces the fourth.
+  // The second step is dropped because of the new pod, and the third step starts instead. The
+  // fourth is dropped when a new plan is made.
   for (const auto& step : {steps[1], steps[3]}) {
     EXPECT_THAT(log, ::testing::ContainsRegex("plan step dropped node=\"" + step.node.str() +
                                               "[^\n]*it has arrived after the plan"));

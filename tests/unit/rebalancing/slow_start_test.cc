@@ -1,5 +1,6 @@
-// Only maxStartingPods surge pods may start at a time. These tests check that a slow surge pod gets
-// enough time before another pod takes its place, with and without the eviction webhook.
+// A surge pod is a replacement that starts before the old pod is evicted. At most maxStartingPods
+// of them may start at a time. These tests check that a slow surge pod gets enough time before it
+// is removed in favour of the next one, with and without the eviction webhook.
 #include <gmock/gmock.h>
 
 #include "testing/rebalancing/start_first_fixture.h"
@@ -9,8 +10,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Two cordoned nodes each have a pod that its PodDisruptionBudget blocks. Only one surge pod may
-// start at a time.
+// Two cordoned nodes each have a pod whose eviction a PodDisruptionBudget blocks. Only one surge
+// pod may start at a time.
 class SlowStart : public StartFirst, public ::testing::WithParamInterface<bool> {
  protected:
   SlowStart() {
@@ -25,7 +26,7 @@ class SlowStart : public StartFirst, public ::testing::WithParamInterface<bool> 
       servers.back()->startup = 7min;
     }
   }
-  // Returns the number of pods that are left on the two nodes.
+  // Drains both nodes for the given time, and returns the number of pods that are left on them.
   std::size_t drainFor(base::Duration time) {
     for (; time > 0s; time -= kTick) {
       cluster.drain("old0");

@@ -1,5 +1,6 @@
 // Tests that startFirst starts the new pod before the old one is evicted, both in the rebalancer's
-// moves and in drains by other tools.
+// moves and in drains by other tools. To get the new pod, Stowage releases (detaches) the old one
+// from its ReplicaSet. Giving the old pod back undoes the release.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

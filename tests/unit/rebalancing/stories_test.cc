@@ -1,5 +1,6 @@
-// These tests run random scenarios ("stories"), and check them with promises.h and invariants.h in
-// testing/rebalancing. STOWAGE_STORIES sets their number, and STOWAGE_FIRST_STORY the first seed.
+// These tests run random scenarios ("stories"), and check the rebalancer's guarantees with
+// promises.h and invariants.h in testing/rebalancing. STOWAGE_STORIES sets the number of scenarios,
+// and STOWAGE_FIRST_STORY the first seed.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
@@ -174,7 +175,7 @@ TEST_F(FoundByStories, APodStaysIfItsTemplateGrowsBeyondTheReservedCapacity) {
   EXPECT_EQ(cluster.evictions, 0U);
 }
 
-TEST_F(FoundByStories, APodOfAnUnknownControllerStaysMissingForWeeks) {
+TEST_F(FoundByStories, AnUnreplacedPodOfAnUnknownControllerStillCountsAsMissingAfterWeeks) {
   PodBuilder pod = makePod("web").owner("CloneSet", "web").cpu("500m");
   pod.annotation("stowage.dev/movable", "true");
   cluster.add(pod.edit(), {"a", "b", "c"}).over_quota = true;

@@ -1,4 +1,5 @@
-// Each test checks a guarantee of docs/reference/move-guarantees.md under one kind of fault.
+// Each test checks a guarantee of docs/reference/move-guarantees.md under one kind of fault. A pod
+// is "missing" if the rebalancer has evicted it and it has no ready replacement.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -16,8 +17,8 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Not;
 
-// The nodes `keep` and `spare` cannot be removed. addServices() adds nodes that each run one pod of
-// three Deployments.
+// The nodes `keep` and `spare` cannot be removed. addServices() adds nodes that each run three
+// pods, all of different Deployments.
 class TroubleTest : public ::testing::Test {
  protected:
   TroubleTest() {
@@ -348,7 +349,7 @@ TEST_F(TroubleTest, AnExceptionIsReportedAndMissingPodsStillCount) {
   EXPECT_EQ(mostMissingIn(20min), 5U);
 }
 
-TEST_F(TroubleTest, TheDefaultSchedulerOfGkeIsRouted) {
+TEST_F(TroubleTest, WithRoutingPodsOfGkesDefaultSchedulerMayMove) {
   configure("routing: {schedulerName: stowage-scheduler}");
   cluster.setNode(node("a"));
   cluster.setNode(node("b"));

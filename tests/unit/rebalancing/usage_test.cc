@@ -53,7 +53,7 @@ TEST_F(PlanUsageTest, ASingleReplicaMovesOnlyIfBriefOutagesAreAllowed) {
   EXPECT_THAT(cluster.plan().notes, Contains(HasSubstr("only requests were counted")));
 }
 
-TEST_F(PlanUsageTest, HighUsageKeepsANodeEvenWhileTheMetricsAreDown) {
+TEST_F(PlanUsageTest, HighUsagePreventsAMoveEvenWhileTheMetricsAreDown) {
   setUsageOfEachPod(9);
   cluster.run(5min);
   cluster.usage = base::fail(base::Code::kUnavailable, "metrics-server is restarting");
@@ -67,7 +67,7 @@ TEST_F(PlanUsageTest, HighUsageKeepsANodeEvenWhileTheMetricsAreDown) {
 
 class RunningPlanUsageTest : public PlanUsageTest {
  protected:
-  // Runs until the first of two nodes has lost its pod.
+  // The plan empties two nodes. Each test starts right after the first eviction.
   void SetUp() override {
     cluster.setNode(makeNode("c").cpu("4").memory("16Gi"));
     cluster.add(makePod("api").cpu("1").memory("1Gi").edit(), {"c"});

@@ -1,4 +1,4 @@
-// Tests how the state of a pod's controller in a saved cluster decides whether the pod may move.
+// Tests whether a pod may move, depending on the state of its controller in a cluster snapshot.
 #include "rebalancing/workloads.h"
 
 #include <fmt/format.h>
@@ -101,7 +101,7 @@ TEST_F(WorkloadsTest, TheStatusShowsAnUnavailablePodThatTheWatchOfPodsHasMissed)
   EXPECT_EQ(whyStays(), "");
 }
 
-TEST_F(WorkloadsTest, ADeploymentKeepsItsPodsDuringARollout) {
+TEST_F(WorkloadsTest, PodsOfADeploymentMayNotMoveDuringARollout) {
   deploymentPods();
   replicaSet("web-1", 2);
   replicaSet("web-0", 0);
@@ -198,7 +198,7 @@ TEST_F(WorkloadsTest, TheFirstMatchingPodFailurePolicyRuleDecides) {
               HasSubstr("rule FailIndex"));
 }
 
-TEST_F(WorkloadsTest, AControllerThatTheApiServerDidNotListKeepsItsPods) {
+TEST_F(WorkloadsTest, PodsMayNotMoveIfTheApiServerDidNotListTheirController) {
   deploymentPods();
   snapshot_.controllers.of(ControllerKind::kReplicaSet).coverage =
       snapshot::Controllers::Coverage::kComplete;

@@ -1,3 +1,4 @@
+// Tests the replay of traces with gangs, which are groups of pods that are placed all or nothing.
 #include "replay/gangs.h"
 
 #include <gtest/gtest.h>

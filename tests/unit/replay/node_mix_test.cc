@@ -10,7 +10,7 @@
 namespace stowage::replay {
 namespace {
 
-// Pod i runs from second i to second i + 100.
+// Returns a trace in which pod i runs from second i to second i + 100.
 Workload steadyTrace(std::uint32_t pods, const Workload::Amounts& amounts) {
   Workload trace;
   trace.resources = {"cpu", "memory"};
@@ -28,7 +28,7 @@ Workload steadyTrace(std::uint32_t pods, const Workload::Amounts& amounts) {
 TEST(NodeMix, EachTypeGetsEquallyManyNodesForThePeak) {
   Workload trace = steadyTrace(300, {1, 4});
   addNodes(trace, {{10, 20}, {10, 80}}, 2);
-  // The peak of 100 cores needs five of each type.
+  // The peak of 100 cores needs five nodes of each type.
   EXPECT_EQ(std::ranges::count(trace.nodes, Workload::Amounts{10, 80}, &Workload::Node::amounts),
             11);
   EXPECT_EQ(trace.nodes.size(), 22U);

@@ -8,7 +8,7 @@
 namespace stowage::replay {
 namespace {
 
-// Two nodes of 8 cores and two GPUs, of different models.
+// Returns two nodes that each have 8 cores and two GPUs. The nodes have different GPU models.
 Workload twoNodes() {
   Workload workload;
   workload.resources = {"cpu", "memory", "gpu"};

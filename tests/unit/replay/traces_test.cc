@@ -1,4 +1,5 @@
-// Tests the readers of published cluster traces with small files in the same formats.
+// Tests the readers of the published cluster traces "openb" and "DLRM", using small files in the
+// same formats.
 #include <gtest/gtest.h>
 
 #include <algorithm>

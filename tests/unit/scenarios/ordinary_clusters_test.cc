@@ -1,5 +1,6 @@
-// A short version of the benchmark of ordinary clusters. Its seeds were not used to tune Packing's
-// weights.
+// This is a short version of the benchmark that compares scheduling policies on generated clusters.
+// Its seeds were not used to tune the weights of the Packing plugin. A pod is "pinned" if it may
+// not be evicted, and so prevents the removal of its node.
 #include <gtest/gtest.h>
 
 #include <cstdint>
@@ -29,12 +30,13 @@ TEST(OrdinaryClusters, TheDefaultProfileCostsLessThanMostAllocatedAndStrandsNoPo
     const Outcome theirs = meanOf(family, "most-allocated");
     EXPECT_EQ(ours.waiting, 0);
     EXPECT_GE(ours.cost, ours.least_cost);
-    // Pending pods cost nothing, so each cost is taken relative to the lower bound of its own run.
+    // A policy that leaves pods pending would look cheaper, so each cost is divided by the lower
+    // bound for its own run.
     const double ratio = (ours.cost / ours.least_cost) / (theirs.cost / theirs.least_cost);
     EXPECT_LE(ratio, 1.03);
     ratios += ratio;
     EXPECT_GT(theirs.on_one_node, 0);
-    // A workload that scales in may be left on one node.
+    // A scale-down can leave all replicas on one node, so only static clusters are checked.
     if (family.course == Course::kNothing) {
       EXPECT_EQ(ours.on_one_node, 0);
     }

@@ -1,6 +1,6 @@
 // Searches random scenarios ("stories") for cases in which the default profile does worse than
-// kube-scheduler's defaults. STOWAGE_STORIES sets their number, and STOWAGE_FIRST_STORY the first
-// seed.
+// kube-scheduler's defaults. STOWAGE_STORIES sets the number of scenarios, and STOWAGE_FIRST_STORY
+// the first seed.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -26,7 +26,7 @@ TEST(PlacementTwins, PackingIsNoWorseThanSpreadingExceptInDocumentedCases) {
   const std::uint64_t first = storySetting("STOWAGE_FIRST_STORY", 1);
   const std::uint64_t stories = storySetting("STOWAGE_STORIES", 100);
   std::map<std::string, int> counts;
-  std::map<bool, std::pair<double, int>> costs;  // The key says whether there are local volumes.
+  std::map<bool, std::pair<double, int>> costs;  // The key is true for local volumes.
   for (std::uint64_t seed = first; seed < first + stories; ++seed) {
     const Scenario story = storyOf(seed);
     const TwinResult result = playTwins(story, profile);

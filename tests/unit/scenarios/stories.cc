@@ -37,7 +37,7 @@ class StoryWriter {
     return std::data(from)[rng_.below(from.size())];
   }
 
-  // Small clusters are the most frequent, because they leave a scheduler the fewest choices.
+  // Small clusters are generated most often, because they leave a scheduler the fewest choices.
   void addNodes() {
     Family family{.name = "story", .pools = {}, .zones = 1 + rng_.below(3)};
     for (const char* name : {"a", "b", "c"}) {
@@ -161,7 +161,7 @@ class StoryWriter {
   Scenario story_;
   Size capacity_;
   Size requested_;
-  std::vector<int> replicas_;  // These two are indexed by workload.
+  std::vector<int> replicas_;  // replicas_ and sizes_ are indexed by workload.
   std::vector<Size> sizes_;
   std::set<std::size_t> grown_;
 };

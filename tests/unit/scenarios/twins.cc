@@ -15,7 +15,8 @@
 namespace stowage::scenarios {
 namespace {
 
-// kube-scheduler breaks ties at random, so a harm counts only if this many controls avoid it.
+// kube-scheduler breaks ties at random, so it runs this many times as the control. A problem counts
+// only if none of those runs has it.
 constexpr std::uint64_t kControls = 3;
 
 const scheduling::Profile& controlProfile() {
@@ -51,7 +52,7 @@ struct Symptoms {
   }
 
   std::vector<kubeapi::PodPtr> pending;
-  std::size_t replicas = 0;  // These three count the running pods behind a Service.
+  std::size_t replicas = 0;  // This and the next two fields cover running pods behind a Service.
   std::set<Symbol> nodes;
   std::set<Symbol> zones;
 };
@@ -68,7 +69,8 @@ std::vector<Suspicion> findSuspicions(const Scenario& story, const scheduling::P
   Player player(story, profile);
   Witness witness(player);
   std::vector<Suspicion> found;
-  // The controller chooses which pods a scale-down leaves, so the scheduler is not to blame.
+  // In a scale-down the controller chooses which pods remain. If they share a node or zone, the
+  // scheduler is not the cause.
   std::set<std::size_t> scaled_down;
   for (std::size_t at = 0; at < story.steps.size(); ++at) {
     const Scenario::Step& step = story.steps[at];
@@ -93,7 +95,8 @@ std::vector<Suspicion> findSuspicions(const Scenario& story, const scheduling::P
   return found;
 }
 
-// Returns the suspicions that the control avoids. The control runs only up to the last of them.
+// Returns the suspected harms that do not occur in the control. The control runs only up to the
+// step of the last suspected harm.
 std::vector<Suspicion> worseThanControl(const Scenario& story, std::uint64_t tie_seed,
                                         const std::vector<Suspicion>& suspicions) {
   Player control(story, controlProfile(), tie_seed);
@@ -136,7 +139,7 @@ std::string explainHarm(Scenario story, const scheduling::Profile& profile, cons
   for (std::ptrdiff_t i = std::ssize(story.steps); i-- > 0;) {
     Scenario shorter = story;
     shorter.steps.erase(shorter.steps.begin() + i);
-    // A workload does not exist without its first step, so its other steps are removed too.
+    // A workload's first step creates it. If that step is removed, its later steps are removed too.
     const auto is_of_same = [&](const Scenario::Step& step) {
       using enum Scenario::Step::Kind;
       return (step.kind == kScale || step.kind == kRollOut || step.kind == kGrow) &&

@@ -1,6 +1,6 @@
 // Runs a random scenario with a scheduler profile, and again with kube-scheduler's default scores
-// as a control. A harm is a problem that users have only with the profile. These functions are
-// pure.
+// as a control. A "harm" is a problem that occurs with the profile but not with the control. These
+// functions are pure.
 #pragma once
 
 #include <string>
@@ -18,12 +18,12 @@ inline constexpr std::string_view kOneZone = "all replicas are in one zone";
 struct Harm {
   std::string_view kind;
   std::size_t workload = 0;
-  const Exception* exception = nullptr;  // It is null if no documented exception covers the harm.
+  const Exception* exception = nullptr;  // Null if no documented exception covers the harm.
   friend bool operator==(const Harm&, const Harm&) = default;
 };
 
 struct TwinResult {
-  std::vector<Harm> harms;  // Each is listed once, however long it lasts.
+  std::vector<Harm> harms;  // Each harm is listed once, however long it lasts.
   double cost = 0;          // The mean cost of the nodes in use after the steps.
 };
 

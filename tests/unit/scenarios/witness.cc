@@ -63,7 +63,7 @@ const Scenario::Workload& Witness::workloadOf(const Pod& pod) const {
   return player_.controllers()[pod.workload].workload();
 }
 
-// The pods of a Deployment take each other's place, so they share a name here.
+// The pods of a Deployment are interchangeable, so they all get the Deployment's name.
 Symbol Witness::nameOf(const Pod& pod) const {
   const Scenario::Workload& workload = workloadOf(pod);
   return (workload.kind == WorkloadKind::kDeployment ? workload.pod : *pod.object).meta.name;
@@ -118,8 +118,8 @@ bool Witness::fits(const Pod& pod, const Node& node) const {
          (affinity.empty() || std::ranges::any_of(node.pods, is_wanted));
 }
 
-// A full node has no room for a pod without requests either. As in kube-scheduler's scores, each
-// container without requests counts as 100m and 200Mi.
+// Returns whether the pod has no requests and the node is too full for it. As in kube-scheduler's
+// scores, each container without requests counts as 100m and 200Mi.
 bool Witness::wouldStarve(const Pod& pod, const Node& node) {
   constexpr int kSidecarsOfDaemonSets = 3;
   const auto has_no_requests = [](const Pod& each) { return each.size.cores == 0; };
@@ -131,8 +131,8 @@ bool Witness::wouldStarve(const Pod& pod, const Node& node) {
   return isNegative(left);
 }
 
-// Returns whether, with the pod on the node, all pods that depend on the node could still return,
-// request a quarter more, and roll out one after another.
+// Returns whether placing the pod leaves enough capacity for the pods that can run only on this
+// node. Those must be able to restart, raise their requests by 25%, and roll out one at a time.
 bool Witness::leavesRoom(const Pod& pod, const Node& node) const {
   std::map<Symbol, Pod> dependents = node.dependents;
   // Jobs count here too, because a Job may prepare a new local volume that a database uses later.
@@ -252,7 +252,8 @@ void Witness::beforeStep(const Scenario::Step& step) {
   for (const auto& [node_name, node] : nodes_) {
     for (const auto& [name, pod] : node.dependents) {
       const WorkloadKind kind = workloadOf(pod).kind;
-      // A stopped workload has 0 replicas, so only per-pod claims show how many pods it had.
+      // A stopped workload has 0 replicas. A restarted scheduler can therefore tell how many pods
+      // it had only if each pod has its own PersistentVolumeClaim.
       const bool is_uncounted = pod.object->spec.volumes.empty() &&
                                 replicas_.at(pod.workload) > 1 &&
                                 kind != WorkloadKind::kSetPerReplica;

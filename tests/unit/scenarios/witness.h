@@ -1,6 +1,6 @@
 // Witness observes the pods of a scenario, and records which other nodes each pod could have used.
-// This distinguishes harms that a better choice would have avoided from those that any packing
-// causes. It uses none of the scheduler's logic. The player must outlive it.
+// This shows whether a bad outcome (a "harm") was avoidable, or would occur with any bin packing.
+// Witness uses none of the scheduler's logic. The Player must outlive the Witness.
 #pragma once
 
 #include <cstdint>
@@ -13,8 +13,8 @@
 
 namespace stowage::scenarios {
 
-// The situations in which packing may be worse than spreading. Each has a row under "What packing
-// costs" in docs/guides/placement.md.
+// A situation in which packing may be worse than spreading. Each situation has a row under "What
+// packing costs" in docs/guides/placement.md.
 struct Exception {
   std::string_view name;
   std::string_view reason;
@@ -30,7 +30,8 @@ class Witness {
   // These return the exception that covers the harm, or null if there is none.
   [[nodiscard]] const Exception* whyPending(const kubeapi::PodPtr& pod) const;
   [[nodiscard]] const Exception* whyOnOneNode(std::size_t workload) const;
-  // Returns whether a node in use in another zone had room for the workload's last pod.
+  // Returns whether the workload's latest pod joined the zone of all other replicas, although it
+  // fitted on a non-empty node in another zone.
   [[nodiscard]] bool missedAZone(std::size_t workload) const {
     return missed_zone_.contains(workload);
   }
@@ -40,15 +41,15 @@ class Witness {
     kubeapi::PodPtr object;
     std::size_t workload = 0;
     Size size;
-    // The pod took capacity from a pod that can run only here, although it fitted elsewhere.
+    // This pod fitted elsewhere, but took capacity from a pod that can run only on this node.
     bool is_in_the_way = false;
   };
   struct Node {
     kubeapi::NodePtr object;
     Size usable;
-    Size free;  // Terminating pods still count.
+    Size free;  // Terminating pods still occupy capacity.
     std::vector<Pod> pods = {};
-    // The pods that can run only here, by name. They stay in this map while they are stopped.
+    // The pods that can run only on this node, by name. Stopped pods remain in this map.
     std::map<Symbol, Pod> dependents = {};
     bool is_lost = false;
   };
@@ -73,9 +74,9 @@ class Witness {
   std::map<Symbol, Node> nodes_;
   std::map<Symbol, std::size_t> workloads_;  // The key is the value of the label `app`.
   std::map<Symbol, const Node*> volumes_;    // The node for which each claim was provisioned.
-  std::map<std::size_t, int> replicas_;      // A stopped workload keeps its former number.
-  // The workloads whose last pod went to the node or zone of all other replicas, although it fitted
-  // elsewhere.
+  std::map<std::size_t, int> replicas_;      // The last nonzero replica count of each workload.
+  // The workloads whose latest pod was placed on the node or zone of all other replicas, although
+  // it fitted elsewhere.
   std::set<std::size_t> missed_node_;
   std::set<std::size_t> missed_zone_;
   // The workloads with stopped pods that the scheduler cannot know about.

@@ -1,4 +1,5 @@
-// tests/integration/devices tests the same updates against a real API server.
+// Tests how ResourceClaims are updated in their protobuf encoding. tests/integration/devices tests
+// the same updates against a real API server.
 #include "cmd/scheduler/api/claim_update.h"
 
 #include <gtest/gtest.h>

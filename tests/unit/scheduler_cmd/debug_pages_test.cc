@@ -109,8 +109,8 @@ TEST_F(DebugPagesTest, AnInvalidParameterReturns400WithAnExplanation) {
   EXPECT_THAT(reply.body, HasSubstr("limit must be a number"));
 }
 
-// The scheduling thread starts late, so it finds a request that has timed out and must not answer
-// it.
+// The scheduling thread starts only after the first request has timed out. It must skip that
+// request and answer the next one.
 TEST_F(DebugPagesTest, Returns503IfTheSchedulingThreadDoesNotRespond) {
   EXPECT_EQ(queuePage(loop_, 1ms)(call()).status, 503);
   run();

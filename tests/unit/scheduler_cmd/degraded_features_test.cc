@@ -1,5 +1,5 @@
-// If the API server refuses access to a resource, the scheduler reports that in its health status,
-// a metric and one event, until access is restored.
+// If the API server refuses access to a resource, the scheduler reports that in one event. Its
+// health status and a metric show the problem until access is restored.
 #include "cmd/scheduler/watch/degraded_features.h"
 
 #include <gmock/gmock.h>

@@ -105,7 +105,7 @@ TEST(Options, AFeatureGateMayDependOnAGateInAnotherFlag) {
                                    "but depends on features that are disabled: [GenericWorkload]"));
 }
 
-// Without a pinned version the gate is accepted, because the API server's version can change.
+// Without --emulated-version the gate is accepted, because the API server's version can change.
 TEST(Options, ALockedGateIsRefusedForAPinnedVersion) {
   EXPECT_TRUE(std::holds_alternative<Options>(parse({"--feature-gates=HostnameOverride=0"})));
   EXPECT_TRUE(std::holds_alternative<Options>(

@@ -105,7 +105,7 @@ TEST_F(VersionChoiceTest, AThirdVersionRestartsTheDelay) {
   EXPECT_EQ(choice_.followed(), (ServerMinors{37, 37}));
 }
 
-// The servers that did not respond in that time may still have run the old version.
+// During the gap, some API servers may still have run the old version.
 TEST_F(VersionChoiceTest, ALongGapBetweenResponsesRestartsTheDelay) {
   answers({36});
   answers(times(20, 37));

@@ -1,4 +1,4 @@
-// Of the pods that have succeeded, the cache keeps only members of gangs.
+// The cache keeps a succeeded pod only if it belongs to a gang (pods scheduled all or nothing).
 #include "cmd/scheduler/watch/succeeded_members.h"
 
 #include <gtest/gtest.h>

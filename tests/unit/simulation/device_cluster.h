@@ -1,4 +1,5 @@
-// A cluster with the GPUs of a DRA driver, read from YAML as a user saves it.
+// Builds a cluster whose GPUs are published by a DRA driver. It writes the objects as YAML, and
+// parses them in the same way as a user's saved cluster.
 #pragma once
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Tests Packing and node prices with DRA devices, using the whole scheduler.
+// Tests the Packing score plugin and node prices with DRA devices, using the whole scheduler.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -68,7 +68,7 @@ TEST_P(DevicePacking, NicsAndChannelsChangeNoScore) {
   EXPECT_EQ(scoresOf(cluster_, probe), scoresOf(without, probe));
 }
 
-TEST_P(DevicePacking, WholeDevicesScoreAsThoseOfADevicePlugin) {
+TEST_P(DevicePacking, DraGpusGetTheSameScoresAsDevicePluginGpus) {
   ClaimingCluster with_plugin(profile());
   for (const int gpus : {8, 2, 4, 6}) {
     const std::string name = std::to_string(gpus);
@@ -109,7 +109,7 @@ TEST_P(DevicePacking, APartitionGoesToAGpuThatIsSplitAlready) {
   EXPECT_EQ(place(migPartitions("1g.5gb")), "b");
 }
 
-TEST_P(DevicePacking, MembersOfAGangSeeTheDevicesOfEarlierOnes) {
+TEST_P(DevicePacking, AGangMemberIsScoredWithTheDevicesOfEarlierMembersAllocated) {
   for (const char* name : {"a", "b"}) {
     for (const auto& slice : nvidiaDynamicMig(name, 2)) add(slice);
     runOn(name, migPartitions("7g.40gb"));

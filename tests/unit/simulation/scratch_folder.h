@@ -1,4 +1,4 @@
-// ScratchFolder: a folder of files for one test, which is removed at the end.
+// ScratchFolder creates a temporary folder with the given files, and removes it when destroyed.
 #pragma once
 
 #include <gtest/gtest.h>
