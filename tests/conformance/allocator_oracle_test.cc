@@ -19,8 +19,9 @@
 namespace stowage::conformance {
 namespace {
 
-// Each text must occur in at least one answer, starting with the given minor version. This shows
-// that the generated cases reach every outcome.
+// Each text must occur in at least one of the oracle's answers, which shows that the generated
+// cases reach every outcome. The number is the first Kubernetes minor version to which that
+// applies.
 const std::map<std::string, int> kOutcomes = {{"results", 35},
                                               {"no devices", 35},
                                               {"invalid pools", 35},

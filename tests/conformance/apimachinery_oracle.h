@@ -9,8 +9,9 @@
 
 namespace stowage::conformance {
 
-// Returns the Kubernetes version that the oracles are built from, which is that of the test control
-// plane (K8S). There are no oracles before 1.35, so older versions get the default one.
+// Returns the Kubernetes version that the oracles are built from. It is the version of the test
+// control plane (the environment variable K8S). The oracles need at least 1.35, so the default
+// version is used instead of an older one.
 std::string oracleVersion();
 
 // Builds tests/controlplane/oracle/<name> for oracleVersion() and returns the program's path. Exits
@@ -20,12 +21,12 @@ std::string buildOracle(const std::string& name);
 // Formats one question line: the verb, such as "Q", followed by each text in hexadecimal.
 std::string question(std::string_view verb, const std::vector<std::string>& texts);
 
-// Returns one answer for each question, in order and split at spaces. Exits with an error message
-// if Go is missing, or if the oracle cannot be built or fails.
+// Sends the questions to oracle/quantity, and returns the answers in order, each split at spaces.
+// Exits with an error message if Go is missing, or if the oracle cannot be built or fails.
 std::vector<std::vector<std::string>> askApimachinery(const std::vector<std::string>& questions);
 
-// Asks oracle/pods, whose questions are "<pod> <node>" in hexadecimal. Returns one line for each
-// question.
+// Sends the questions to oracle/pods, and returns one line for each. A question has the form "<pod>
+// <node>", with both objects as hex-encoded JSON.
 std::vector<std::string> askKubeScheduler(const std::vector<std::string>& questions);
 
 }  // namespace stowage::conformance

@@ -1,7 +1,7 @@
-// Compares `kubectl stowage explain` with kube-scheduler's own framework, on generated clusters
-// that were written to a snapshot file and read back. The verdict for each node must equal
-// kube-scheduler's. After any proposed change is applied, both schedulers must find a node for the
-// pod.
+// Compares `kubectl stowage explain` with kube-scheduler's own framework, which runs in a Go
+// program (the oracle). Each generated cluster is written to a snapshot file and read back. The
+// verdict for each node must equal kube-scheduler's. After any change that `explain` proposes is
+// applied, both schedulers must find a node for the pod.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -30,8 +30,8 @@ using snapshot::Snapshot;
 constexpr int kPendingPods = 2000;
 constexpr std::uint64_t kExplainSeed = 25;
 
-// Maps each kind to the name of its list in a question for the oracle. Pods are missing here,
-// because they are spread over three lists.
+// Maps each kind to the JSON field that lists its objects in the oracle's input (the "question").
+// Pods are not in this map, because they are split over three fields.
 const std::map<std::string, std::string> kLists = {
     {"Namespace", "namespaces"},
     {"Node", "nodes"},
@@ -211,8 +211,9 @@ TEST_F(ExplainConformance, VerdictsMatchKubeSchedulerAndProposalsMakeThePodSched
   std::cout << pending_ << " pending pods, " << verdicts_ << " verdicts, " << proposals_
             << " proposals; " << without_proposal_ << " pods without one\n";
   for (const std::string& each : faults_) ADD_FAILURE() << each;
-  // explain has no proposal for some generated pods: those that fail on the profile's added
-  // affinity, on features that no node declares, or on nodes that allow no pods.
+  // `explain` cannot propose a change for a pod that is rejected because of the profile's
+  // addedAffinity, because it needs a feature that no node declares, or because the nodes allow no
+  // pods.
   EXPECT_LE(without_proposal_, pending_ / 4);
 }
 

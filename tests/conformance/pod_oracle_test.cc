@@ -39,8 +39,9 @@ class World {
       spec["initContainers"].push_back(std::move(one));
     }
     if (rng_.below(4) == 0) {
-      // Avoid 1.5Gi. Upstream stores it as a big decimal and writes its sum with the overhead back
-      // into the pod, so the next calculation for the same pod adds the overhead again.
+      // Avoid 1.5Gi. Kubernetes stores that amount as a big decimal, so adding the overhead
+      // modifies the request in the pod itself. The next calculation for the same pod would add the
+      // overhead again.
       json level = requests();
       for (auto& amount : level) {
         if (amount == "1.5Gi") amount = "2Gi";
@@ -99,8 +100,8 @@ class World {
     return list;
   }
 
-  // Sets the field only if the random list is not empty. The API server omits empty lists, and
-  // kube-scheduler 1.37 would read one as "nothing granted".
+  // Sets the field to a random resource list, unless that list is empty. The API server omits empty
+  // lists, and kube-scheduler 1.37 would treat an empty list as "no resources granted".
   void report(json& status, const char* field) {
     if (status.is_null()) status = json::object();
     if (json list = requests(); !list.empty()) status[field] = std::move(list);

@@ -91,7 +91,8 @@ void expectRounded(const std::string& text, const std::vector<std::string>& answ
                    std::size_t field, std::int64_t ours, Masked& masked) {
   const Quantity amount = *Quantity::parse(text);
   if (ours == kMax || ours == kMin) {
-    // milliValue() saturates at a thousandth of the int64 range. No smaller amount may saturate.
+    // milliValue() saturates at a thousandth of the int64 range, so a saturated result is correct
+    // only for an amount at least that large.
     RC_ASSERT(amount >= Quantity::fromInteger(kMax / 1000) ||
               amount <= Quantity::fromInteger(kMin / 1000));
     ++masked.saturated;

@@ -1,6 +1,6 @@
 // Compares the parsing of RFC 3339 times with Go's time.Parse, as metav1.Time uses it. Stowage may
-// only refuse additional forms that Go never writes. If both accept a text, they must read the same
-// instant.
+// reject a text that Go accepts only if Go never writes that form. If both accept a text, they must
+// read the same instant.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 

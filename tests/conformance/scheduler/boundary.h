@@ -1,5 +1,6 @@
-// Sets the allocatable resources of some nodes to exactly the requests of their pods plus one
-// pending pod, or to one unit more or less. This exposes off-by-one errors in the resource filter.
+// Makes a pending pod fit exactly on some nodes: their allocatable resources become the requests of
+// their own pods plus that pod's requests, sometimes with one unit more or less. This exposes
+// off-by-one errors in the resource filter.
 #pragma once
 
 #include <nlohmann/json.hpp>

@@ -43,7 +43,7 @@ std::set<std::string> phrasesOf(const std::string& message) {
   return {std::sregex_token_iterator(text.begin(), text.end(), kSeparator, -1), {}};
 }
 
-// Describes the difference between two messages by the phrases that only one of them has.
+// Summarises how two messages differ, by listing the phrases that occur in only one of them.
 std::string kindOfMessages(const std::string& upstream, const std::string& ours) {
   const auto theirs = phrasesOf(upstream);
   const auto mine = phrasesOf(ours);

@@ -11,7 +11,8 @@
 namespace stowage::conformance {
 
 struct Difference {
-  // The kind of difference, without names and numbers. Shrinking a case must preserve it.
+  // Describes the difference without names and numbers. It must stay the same while a failing case
+  // is reduced to a minimal example.
   std::string kind;
   std::string detail;
 };
@@ -29,7 +30,7 @@ struct Mask {
   // The part of the comparison to skip.
   enum class Scope { kNothing, kPreemption, kPod } scope = Scope::kNothing;
 };
-// Returns the deviation that affects all pods of the question, if there is one.
+// Returns the deviation that affects all pods of a generated case, if there is one.
 Mask maskOfCase(const nlohmann::json& question);
 // Returns the deviation that affects one pod, for a kube-scheduler with these features.
 Mask maskOfPod(const nlohmann::json& question, const nlohmann::json& pod,

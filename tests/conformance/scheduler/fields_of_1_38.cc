@@ -68,7 +68,7 @@ void reportResources(Dice& dice, json& pod) {
 }  // namespace
 
 void addFieldsOf138(Dice& dice, json& question) {
-  // Without this gate, the API server drops the field.
+  // Without this feature gate, the API server drops status.extraNodeAllocatableResources.
   const bool has_extras = question["featureGates"].value("DRANodeAllocatableResources", false);
   for (json& node : question["nodes"]) declareNewFeatures(dice, node);
   for (json& pod : question["pods"]) {

@@ -1,5 +1,5 @@
-// Adds the fields that are new in Kubernetes 1.38 to a generated case. It often produces the
-// combinations of fields whose resources 1.38 counts differently from earlier versions.
+// Adds the fields that are new in Kubernetes 1.38 to a generated case. It often combines fields so
+// that 1.38 computes a pod's requests differently from earlier versions.
 #pragma once
 
 #include <nlohmann/json.hpp>

@@ -11,7 +11,7 @@ namespace {
 
 using nlohmann::json;
 
-// Turns off those of the named gates that exist in this minor version.
+// Turns off each named gate, if it exists in this minor version.
 void turnOff(json& gates, int minor, const std::vector<std::string>& names) {
   for (const config::FeatureGate& gate : config::knownFeatureGates()) {
     for (const std::string& name : names) {

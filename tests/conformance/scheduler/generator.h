@@ -16,8 +16,8 @@ namespace stowage::conformance {
 
 using nlohmann::json;
 
-// Each option allows the generator to use one plugin or field. This way, cases that need an
-// unsupported feature are never generated, and the comparison does not have to ignore them.
+// Each option allows the generator to use one plugin or field. Unsupported features are left off,
+// so the comparison never has to skip a case because of them.
 struct GeneratorOptions {
   bool node_name = false;          // NodeName: pending pods that set nodeName
   bool pod_affinity = false;       // InterPodAffinity
@@ -39,7 +39,7 @@ GeneratorOptions builtFeatures(const kubeapi::SchedulerFeatures& features);
 // Returns the filter plugins that must reject some nodes in cases generated with these options.
 std::vector<std::string> filtersThatMustSayNo(const GeneratorOptions& options);
 
-// Generates a question for the oracle, the Go program that runs kube-scheduler's code.
+// Generates one test case as input for the oracle, the Go program that runs kube-scheduler's code.
 // oracle/scheduler/question.go describes the fields, such as "config", "nodes" and "pods".
 json makeCase(std::uint64_t seed, std::uint64_t index, GeneratorOptions options);
 

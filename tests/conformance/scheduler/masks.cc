@@ -58,7 +58,7 @@ bool hasTermForUnlabelled(const json& pod) {
   return false;
 }
 
-// If a pod names one claim in two volumes, kube-scheduler looks for two persistent volumes.
+// If two volumes of a pod refer to the same claim, kube-scheduler looks for two PersistentVolumes.
 bool namesClaimTwice(const json& pod) {
   const json::json_pointer volumes("/spec/volumes");
   if (!pod.contains(volumes)) return false;
@@ -102,10 +102,10 @@ bool usesClaimOfUnknownNode(const json& question, const json& pod) {
 
 bool isTerminating(const json& pod) { return pod["metadata"].contains("deletionTimestamp"); }
 
-// Returns whether the constraint's selector excludes any pod. matchLabelKeys is considered only if
-// `label_keys` is true.
+// Returns whether the constraint's selector is anything other than the empty selector, which
+// matches all pods. matchLabelKeys is considered only if `label_keys` is true.
 bool hasRequirements(const json& constraint, const json& pod, bool label_keys) {
-  if (!constraint.contains("labelSelector")) return true;  // It matches no pod.
+  if (!constraint.contains("labelSelector")) return true;  // A missing selector matches no pod.
   const json& selector = constraint["labelSelector"];
   for (const char* part : {"matchLabels", "matchExpressions"}) {
     if (selector.contains(part) && !selector[part].empty()) return true;
@@ -119,8 +119,9 @@ bool hasRequirements(const json& constraint, const json& pod, bool label_keys) {
   return false;
 }
 
-// Topology spreading does not count terminating pods, nor (before 1.38) the pods of an empty
-// selector. kube-scheduler's preemption still subtracts such pods from its counts.
+// Topology spreading ignores terminating pods, and before 1.38 it counts no pods for an empty
+// selector. However, kube-scheduler's preemption subtracts such pods from the counts when it
+// removes them.
 Mask::Scope spreadsByWhatIsNotCounted(const json& question, const json& pod,
                                       const kubeapi::SchedulerFeatures& features) {
   const json::json_pointer constraints("/spec/topologySpreadConstraints");
@@ -131,8 +132,8 @@ Mask::Scope spreadsByWhatIsNotCounted(const json& question, const json& pod,
     for (const json& one : pod.at(constraints)) {
       if (one["whenUnsatisfiable"] != "DoNotSchedule") continue;
       hard = true;
-      // kube-scheduler also counts nominated pods for an empty selector, so the filter result can
-      // differ too.
+      // kube-scheduler does count nominated pods for an empty selector, so the filter result can
+      // differ as well as preemption.
       if (!features.spreads_by_empty_selectors && !hasRequirements(one, pod, label_keys))
         return Mask::Scope::kPod;
     }
@@ -182,8 +183,9 @@ bool isExclusive(const json& claim) {
   return false;
 }
 
-// kube-scheduler's preemption considers a ReadWriteOncePod claim free once one of its two users is
-// removed. It also counts pods that use a claim of the same name in another namespace.
+// If two pods use a ReadWriteOncePod claim, kube-scheduler's preemption considers the claim free as
+// soon as one of them is removed. It also mistakes a claim of the same name in another namespace
+// for this claim.
 bool exclusiveClaimHasOddUsers(const json& question, const json& pod) {
   if (!question.contains("persistentVolumeClaims")) return false;
   const std::string ns = pod["metadata"]["namespace"];

@@ -11,8 +11,8 @@ using nlohmann::json;
 
 constexpr const char* kPhrase = " CSI driver is not installed on the node";
 
-// Replaces the reasons about missing drivers with their total number of nodes. For example, "1
-// a.example.com CSI driver ..., 2 b.example.com CSI driver ..." gives 3.
+// Replaces all reasons about missing drivers with one total of the affected nodes. For example, "1
+// a.example.com CSI driver ..., 2 b.example.com CSI driver ..." gives a total of 3.
 std::string addUp(const std::string& text) {
   static const std::regex kReason("(?:([0-9]+) )?[^ ]+" + std::string(kPhrase) + "(?:, )?");
   static const std::regex kLeftComma(", (\\.|$)");

@@ -241,7 +241,8 @@ json PodMaker::placed(const std::string& name, const std::string& node) {
     one["metadata"]["deletionGracePeriodSeconds"] = 30;
   }
   if (dice_.chance(20)) {
-    // With several containers, the sum of the maxima can differ from the maximum of the sums.
+    // Resized pods often get a second container, because taking the larger of spec and status per
+    // container can give a different total than taking it per pod.
     json& containers = one["spec"]["containers"];
     if (containers.size() == 1 && dice_.chance(60)) containers.push_back(container("more", false));
     resizes(one);

@@ -49,7 +49,7 @@ json budget(Dice& dice, const json& placed, std::size_t number) {
   }
   if (dice.chance(95)) one["spec"]["selector"] = std::move(selector);
   one["status"]["disruptionsAllowed"] = dice.pick(std::vector<int>{0, 0, 0, 0, 1, 1, 2, -1});
-  // The budget already lists this pod as disrupted.
+  // Sometimes the budget already lists a pod in status.disruptedPods.
   if (!placed.empty() && dice.chance(25)) {
     const json& pod = dice.pick(placed.get<std::vector<json>>());
     one["metadata"]["namespace"] = pod["metadata"]["namespace"];
@@ -80,7 +80,7 @@ void crowd(Dice& dice, json& question) {
     if (!dice.chance(85)) continue;
     const int pods = held[node["metadata"]["name"].get<std::string>()];
     node["status"]["allocatable"]["pods"] = std::to_string(pods);
-    // On these nodes, a new pod may need several victims.
+    // Some nodes get a limit below their number of pods, so a new pod may need several victims.
     if (dice.chance(30)) node["status"]["allocatable"]["pods"] = std::to_string(pods - pods / 2);
   }
 }

@@ -8,7 +8,7 @@
 
 namespace stowage::conformance {
 
-// Changes the pods and nodes of the question, and adds PodDisruptionBudgets to it.
+// Changes the pods and nodes of a generated case, and adds PodDisruptionBudgets to it.
 void addPreemption(Dice& dice, nlohmann::json& question);
 
 }  // namespace stowage::conformance

@@ -26,8 +26,8 @@ class Runner {
     Difference difference;
     nlohmann::json smallest;  // That case, shrunk as far as possible.
   };
-  // Runs the cases [first, first + number) of the seed. Returns the most frequent differences
-  // first.
+  // Generates and compares the cases with the indices [first, first + number) for this seed.
+  // Returns the most frequent differences first.
   std::vector<Finding> run(std::uint64_t seed, std::uint64_t first, std::uint64_t number,
                            const GeneratorOptions& options);
   // Compares one generated or stored case. Returns at most one difference for each pod.

@@ -1,5 +1,6 @@
-// Shrinks a case by removing pods, nodes, terms and labels, as long as it shows the same kind of
-// difference. The remaining objects are still valid for an API server.
+// Reduces a failing test case to a minimal example. It removes pods, nodes, terms and labels as
+// long as Stowage and kube-scheduler still differ in the same way. The remaining objects are still
+// valid for an API server.
 #pragma once
 
 #include <functional>

@@ -27,10 +27,10 @@ class Statistics {
   void add(const nlohmann::json& counts);
 
   [[nodiscard]] std::uint64_t cases() const { return cases_; }
-  // Returns in how many of a thousand cases the plugin rejected a node.
+  // Returns how often the plugin rejected a node, in cases per thousand.
   [[nodiscard]] std::uint64_t rejectedPerMille(const std::string& plugin) const;
-  // Returns in how many of a thousand cases preemption had this outcome. statistics.cc names the
-  // outcomes.
+  // Returns how often preemption had the outcome `what`, in cases per thousand. statistics.cc lists
+  // the outcomes.
   [[nodiscard]] std::uint64_t preemptionPerMille(const std::string& what) const;
   [[nodiscard]] std::string table(std::chrono::duration<double> elapsed) const;
 

@@ -174,8 +174,8 @@ void VolumeMaker::addObjects(json& question) {
   classes.push_back(std::move(zonal));
   for (const std::string& driver : kDrivers) {
     if (dice_.chance(30)) continue;
-    // Require only one of the drivers. If a node lacks two, kube-scheduler names either one at
-    // random.
+    // Only one driver may set preventPodSchedulingIfMissing. If a node lacks two such drivers,
+    // kube-scheduler reports one of them at random.
     const bool must_be_there = driver == "disk.example.com" && dice_.chance(50);
     question["csiDrivers"].push_back({{"metadata", meta(driver)},
                                       {"spec",

@@ -14,7 +14,7 @@ class VolumeMaker {
  public:
   VolumeMaker(Dice& dice, std::size_t nodes) : dice_(dice), nodes_(nodes) {}
 
-  // Adds the storage objects to the question, without changing its pods.
+  // Adds the storage objects to a generated case, without changing its pods.
   void addObjects(nlohmann::json& question);
   // Adds random volumes to the pod, most of which use the claims from addObjects().
   void use(nlohmann::json& pod);

@@ -8,7 +8,7 @@
 
 namespace stowage::conformance {
 
-// Adds Services and controllers to the question, and owner references to some of its pods.
+// Adds Services and controllers to a generated case, and owner references to some of its pods.
 void addWorkloads(Dice& dice, nlohmann::json& question);
 
 }  // namespace stowage::conformance

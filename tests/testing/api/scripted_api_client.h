@@ -34,7 +34,7 @@ struct AskedCall {
   base::Duration timeout{};  // For a watch, this is the idle timeout.
   bool fast_lane = false;
   bool honours_retry_after = true;
-  std::vector<std::string>* warnings = nullptr;  // It is valid only during the call.
+  std::vector<std::string>* warnings = nullptr;  // The pointer is valid only during the call.
   [[nodiscard]] std::string line() const { return verb + " " + path; }
 };
 
@@ -63,8 +63,8 @@ class ScriptedApiClient final : public k8sclient::ApiClient {
 
   // Sets the handler for calls that arrive after the script has ended. It does not handle watches.
   void otherwise(CallHandler handler);
-  // Sets the stop source that the first call after the end of the script triggers. Without this or
-  // otherwise(), such a call blocks until it is stopped.
+  // The first call after the end of the script requests a stop on `stop`. If neither this nor
+  // otherwise() is set, such a call blocks until its stop token is triggered.
   void stopAtEnd(std::stop_source stop);
 
   [[nodiscard]] std::vector<AskedCall> calls() const;

@@ -1,5 +1,5 @@
-// SteppingClock: a clock for code that runs on the test's own thread. Sleeping takes no time: it
-// moves the clock to the deadline at once, and the test reads afterwards how long the sleeps were.
+// SteppingClock is a clock for code that runs on the test's own thread. A sleep returns at once and
+// advances the clock to its deadline. The test can check the durations of the sleeps afterwards.
 // Thread safe.
 #pragma once
 

@@ -7,8 +7,8 @@
 
 namespace stowage::testing {
 
-// The next five constants name device classes. kNvidiaGpu, kDraNet and kExampleGpu also name
-// drivers.
+// The next five constants are names of device classes. kNvidiaGpu, kDraNet and kExampleGpu are also
+// the names of their drivers.
 inline constexpr const char* kNvidiaGpu = "gpu.nvidia.com";
 inline constexpr const char* kNvidiaMig = "mig.nvidia.com";
 inline constexpr const char* kNvidiaChannel = "compute-domain-default-channel.nvidia.com";
@@ -23,7 +23,7 @@ std::vector<kubeapi::DeviceClass> driverClasses();
 
 // Returns A100 GPUs with 40 GB, named gpu-0, gpu-1 and so on. Each has its own PCIe root.
 kubeapi::ResourceSlice nvidiaGpus(const std::string& node, int gpus = 8);
-// Returns the same GPUs, but claims can share their `memory` in steps of 1Mi.
+// Like nvidiaGpus(), but claims can share each GPU's `memory` in steps of 1Mi.
 kubeapi::ResourceSlice nvidiaSharedGpus(const std::string& node, int gpus = 8);
 // Returns seven MIG partitions of the profile 1g.5gb for each GPU.
 kubeapi::ResourceSlice nvidiaStaticMig(const std::string& node, int gpus = 8);
@@ -34,8 +34,8 @@ kubeapi::ResourceSlice nvidiaComputeDomain(const std::string& node);
 // Returns NICs named gpu0rdma0 and so on, each on the PCIe root of its GPU. The last device, eth0,
 // has no PCIe root.
 kubeapi::ResourceSlice draNetNics(const std::string& node, int nics = 8);
-// Each GPU has `memory: 80Gi` and `compute: 100`. With `shared`, claims can share them in steps of
-// 1Gi and 1.
+// Each GPU has `memory: 80Gi` and `compute: 100`. With `shared`, claims can share a GPU, in steps
+// of 1Gi of memory and 1 unit of compute.
 kubeapi::ResourceSlice exampleGpus(const std::string& node, int gpus = 8, bool shared = false);
 
 kubeapi::DeviceSubRequest devicesOfClass(const char* device_class, std::int64_t count = 1,

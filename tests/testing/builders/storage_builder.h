@@ -1,10 +1,10 @@
 // These builders create a storage object for a test in one line:
 //   makeClaim("data").cls("fast").request("1Gi").build()
 //   makeVolume("pv-1").cls("fast").capacity("2Gi").usableFrom("zone", {"a"}).build()
-// Defaults: claims in namespace "default" asking for 1Gi, ReadWriteOnce, Pending; volumes of 1Gi,
-// ReadWriteOnce, Available, an NFS share; classes of Immediate binding and provisioner
-// "example.test/maker"; every object with uid "uid-<name>" and resource version "1".
-// Not thread safe.
+// By default, a claim is in the namespace "default", requests 1Gi, and is ReadWriteOnce and
+// Pending. A volume is an NFS share of 1Gi, ReadWriteOnce and Available. A class has Immediate
+// binding and the provisioner "example.test/maker". Every object has the UID "uid-<name>" and
+// resource version "1". Not thread safe.
 #pragma once
 
 #include <memory>

@@ -146,7 +146,7 @@ std::string ControlPlane::url() const {
 std::string ControlPlane::identity(const std::string& user) {
   auto [known, is_new] = identities_.try_emplace(user);
   if (is_new) {
-    // The last line is the file's name; before it come kubectl's messages.
+    // The script prints kubectl's messages first, and the kubeconfig's path on the last line.
     const bool own = user == "stowage-scheduler" || user == "stowage-operator";
     known->second = lastLine(own ? script({user.substr(8) + "-identity", dir_})
                                  : script({"identity", dir_, user}));

@@ -113,9 +113,9 @@ class ControlPlane {
   std::string dir_;
   std::string kubectl_;
   std::map<std::string, std::string> identities_;
-  std::vector<std::string> namespaces_;  // The running test has created these.
+  std::vector<std::string> namespaces_;  // The namespaces that the running test has created.
   int namespace_count_ = 0;
-  int minor_ = 0;  // It is 0 until minor() has asked the server.
+  int minor_ = 0;  // Caches the result of minor(), or is 0 before the first call.
 };
 
 }  // namespace stowage::testing

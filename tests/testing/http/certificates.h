@@ -17,10 +17,10 @@ class TestAuthority;
 
 struct AuthorityOptions {
   const TestAuthority* issuer = nullptr;  // If this is null, the authority is a root CA.
-  // If set, the authority reuses the key of that one, as after a renewal.
+  // If set, the new authority reuses the key of `key_of`, as a renewed CA would.
   const TestAuthority* key_of = nullptr;
-  // Adds key identifiers to the authority's certificate, and adds them with the issuer's serial
-  // number to the certificates that it signs.
+  // If true, the authority's certificate has a subject key identifier. The certificates that it
+  // signs then have an authority key identifier, which includes the issuer's serial number.
   bool key_identifiers = true;
   bool may_sign = true;  // If false, the certificate has CA:FALSE.
   bool expired = false;

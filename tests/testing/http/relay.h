@@ -28,7 +28,7 @@ class Relay {
   [[nodiscard]] std::vector<std::string> logins() const;
   [[nodiscard]] int connectionCount() const;
 
-  // Nothing passes while stalled; connections stay open.
+  // While this is on, the relay forwards no data but keeps the connections open.
   void stall(bool on);
   // Delays every chunk of data by this time.
   void delay(std::chrono::milliseconds by);

@@ -250,7 +250,7 @@ class ScriptedServer::Impl {
     return context == nullptr || wire.accept(context.get());
   }
 
-  // Reads one request and runs its handler; false when the connection is over.
+  // Reads one request and runs its handler. Returns false if the connection has ended.
   bool serveOne(Wire& wire, std::string& buffer, int connection, int count) {
     ReceivedRequest request;
     if (!readRequest(wire, buffer, request)) return false;

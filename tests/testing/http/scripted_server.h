@@ -30,14 +30,14 @@ namespace stowage::testing {
 
 struct ReceivedRequest {
   std::string method;
-  std::string target;                                        // It includes the query.
+  std::string target;                                        // The path and the query.
   std::vector<std::pair<std::string, std::string>> headers;  // The names are in lower case.
   std::string body;
   int connection = 0;       // Connections are numbered from 0 in the order of acceptance.
   int on_connection = 0;    // The requests of each connection are numbered from 0.
   std::string client;       // The common name in the client's certificate.
   std::string sni;          // The server name that the client requested.
-  std::string tls_version;  // It is empty without TLS.
+  std::string tls_version;  // Empty without TLS.
   bool tls_resumed = false;
 
   // Returns the first value of the header, or an empty string. The name must be in lower case.
@@ -122,7 +122,7 @@ class ScriptedServer {
   [[nodiscard]] bool waitForNoConnections(
       std::chrono::milliseconds limit = std::chrono::seconds(10)) const;
 
-  // New connections see this certificate from now on.
+  // Makes the server present this certificate to new connections.
   void rotate(const TestCertificate& certificate, const std::string& client_ca_pem = {});
   // Closes every open connection, as if the server had crashed.
   void cutConnections();

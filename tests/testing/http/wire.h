@@ -1,5 +1,6 @@
-// Wire: one TCP connection of a test server, plain or TLS. Calls block, and return at once when the
-// server is told to stop. Used by one thread, except for stop signals.
+// Wire is one TCP connection of a test server, with or without TLS. Its calls block, but return at
+// once when the StopSignal is raised. Only one thread may use it, but any thread may raise the
+// signal.
 #pragma once
 
 #include <chrono>
@@ -83,7 +84,7 @@ class Wire {
   // Waits for the poll events, and returns kData if they occur.
   [[nodiscard]] End wait(short events, std::chrono::milliseconds limit) const;
 
-  std::mutex mutex_;  // It guards changes of fd_, and the read in shutDown().
+  std::mutex mutex_;  // Guards writes to fd_, and the read of fd_ in shutDown().
   int fd_;
   const StopSignal& stop_;
   ssl_st* ssl_ = nullptr;

@@ -14,7 +14,7 @@ namespace stowage::testing {
 
 struct CommandResult {
   int exit_code = -1;  // If a signal killed the program, this is 128 + the signal's number.
-  std::string output;  // It combines standard output and standard error.
+  std::string output;  // Standard output and standard error, combined.
 };
 
 class ChildProcess {

@@ -20,8 +20,8 @@ class DrainPlayer {
  private:
   using Fault = DrainStory::Fault;
   using Kind = DrainStory::Kind;
-  // An evictor without a timeout is stopped after half an hour. All timers have ended an hour
-  // later.
+  // A drain without a timeout is stopped after half an hour. The run ends an hour after that, when
+  // all timers have expired.
   static constexpr int kLongestDrain = 1800;
   static constexpr int kEnd = 5400;
 
@@ -37,7 +37,8 @@ class DrainPlayer {
     cluster_.setNode(makeNode(name).cpu(std::to_string(slots)).memory("64Gi"));
   }
   void cordon(const Symbol& name, bool cordoned);
-  // Returns whether the clock is at `time`. If `time` lies ahead, the clock will stop there.
+  // Returns whether the current time is `time`. If `time` is in the future, this also makes sure
+  // that the simulation does not skip it.
   bool isAt(int time) {
     if (time > now_) next_ = std::min(next_, time);
     return time == now_;
@@ -64,7 +65,9 @@ class DrainPlayer {
   int next_ = 0;
   int last_change_ = 0;
   std::map<Symbol, std::string> states_;
-  std::set<Symbol> unreported_;  // The UIDs of last ready pods that were evicted while Stowage ran.
+  // The UIDs of evicted pods that were their workload's last ready pod, and for which a running
+  // Stowage has not recorded a NotHeld event.
+  std::set<Symbol> unreported_;
   DrainOutcome outcome_;
 };
 
@@ -203,14 +206,14 @@ void DrainPlayer::observe() {
     seen.outages += seen.is_down && !was_down ? 1 : 0;
     seen.has_replicas = std::cmp_greater_equal(
         std::ranges::count_if(workload.members, &ModelPod::ready), workload.replicas);
-    // The flag changes only at the end of a step, so an evicted policy engine still admits the pods
-    // that are created in the same second.
+    // admission_down changes only at the end of a step, so an evicted policy engine still admits
+    // the pods that are created in the same second.
     if (story_.workloads[i].kind == Kind::kPolicyEngine) cluster_.admission_down = seen.is_down;
   }
 }
 
-// The clock stops wherever something is due, and otherwise takes longer steps the longer nothing
-// has changed.
+// Picks the time of the next step. No pod's timer is skipped. Apart from that, the steps get longer
+// while nothing changes.
 void DrainPlayer::chooseNextStep() {
   for (const auto& [name, pod] : cluster_.pods) {
     for (const auto& time :

@@ -20,8 +20,9 @@ struct DrainStory {
     kSecondPodWaits,
     kRollout,
     kBrokenRollout,
-    kPolicyEngine,  // No other pod can be created or patched while it is down.
-    kZoneSpread,    // Its spread constraint keeps a second pod off all schedulable nodes.
+    // An admission webhook. While it is down, no other pod can be created or patched.
+    kPolicyEngine,
+    kZoneSpread,  // A topology spread constraint keeps a second pod off all schedulable nodes.
   };
   enum class Budget : std::uint8_t { kNone, kOneUnavailable, kBlocking };
   struct Workload {
@@ -50,13 +51,14 @@ struct DrainStory {
   bool one_by_one = false;
   int retry = 0;
   std::optional<int> timeout;
-  // This happens after the timeout, even if the drain has succeeded.
+  // What happens to the node after the timeout, even if the drain has succeeded.
   Ending ending = Ending::kNothing;
   int ending_delay = 0;
   std::optional<int> second_drain;  // When the drain of node b begins.
   Fault fault = Fault::kNone;
-  int fault_number =
-      0;  // Depending on the fault: a delay, the number of a call or write, or a time.
+  // Depending on the fault, this is the delay of the watches, the number of the webhook call or
+  // write that fails, or the time at which the leader crashes.
+  int fault_number = 0;
 
   [[nodiscard]] bool removesMachines() const { return timeout && ending >= Ending::kDeleteNode; }
 };
@@ -77,14 +79,15 @@ struct DrainOutcome {
     bool has_replicas = false;
   };
   std::vector<Workload> workloads;
-  std::optional<int> drained_at;  // It is unset unless all drains have succeeded.
+  // When the last drain succeeded. Unset unless all drains have succeeded.
+  std::optional<int> drained_at;
   int unreported_outages = 0;
   bool has_released_pods = false;
   bool is_admission_down = false;
   std::string timeline;
 };
 
-// `luck` decides which of several pending pods is scheduled first.
+// Runs the scenario. `luck` is a random seed for the order in which pending pods are scheduled.
 DrainOutcome playDrainStory(const DrainStory& story, bool with_stowage, std::uint64_t luck);
 
 }  // namespace stowage::testing

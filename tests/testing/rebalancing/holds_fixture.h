@@ -1,4 +1,5 @@
-// The fixture of the tests of the eviction webhook.
+// The fixture for the tests of the eviction webhook. The webhook "holds" an eviction by refusing it
+// for a limited time, so that a replacement pod can start first.
 #pragma once
 
 #include "testing/rebalancing/start_first_fixture.h"
@@ -33,7 +34,8 @@ class Holds : public StartFirst {
   Verdict ask(const ModelWorkload& workload, std::size_t member = 0) {
     return cluster.askWebhook(*workload.members.at(member)).result;
   }
-  // Retries the eviction of the workload's oldest pod until the webhook allows it.
+  // Retries the eviction of the workload's oldest pod until the webhook allows it, and returns how
+  // long that took.
   base::Duration heldFor(const ModelWorkload& workload) {
     base::Duration time{};
     for (; time < std::chrono::hours(1) && ask(workload) == Verdict::kHeld; time += kTick)

@@ -68,7 +68,7 @@ std::size_t Invariants::siblingsNear(const ModelPod& pod, const Symbol& node,
   std::size_t count = 0;
   for (const Symbol& name : pod.workload->pods) {
     const ModelPod& other = cluster_.pods.at(name);
-    // Spreading does not count pods that terminate; affinity does.
+    // Topology spreading ignores terminating pods, but anti-affinity counts them.
     if (&other == &pod || other.node().empty() ||
         (other.terminates() && !pod.object->spec.spread.empty()))
       continue;
@@ -227,7 +227,7 @@ void Invariants::evicting(const ModelPod& pod) {
   const Symbol to = reservedFor(pod);
   require(!to.empty(), "R1: no reservation", pod.object->meta.name);
   // With stale watches the leader sees outdated nodes and namespaces, so these checks are skipped.
-  // The Promises checker still runs.
+  // The checks in promises.h still run.
   if (!cluster_.watches_frozen) {
     checkReservations(pod.node());
     checkPod(pod);
@@ -256,11 +256,13 @@ void Invariants::binding(const ModelPod& pod, const Symbol& node) {
   }
 }
 
-// If a node has free capacity, only delayed bindings and reservations for evicted pods may make a
-// pod unschedulable. The capacity of the evicted pods themselves counts as free.
+// Checks R5. A node with enough free capacity may reject the pod only because of delayed bindings,
+// or reservations for pods that are already evicted. The capacity that those evicted pods still use
+// counts as free.
 void Invariants::unschedulable(const ModelPod& pod) {
   ++unschedulable_pods;
-  // After an unanswered call, the pod may have been evicted, so its reservation must stay.
+  // If a call went unanswered, the rebalancer cannot know whether it evicted a pod, so it must keep
+  // that pod's reservation.
   if (cluster_.clock.wallNow() - unanswered_ < minutes(3)) return;
   for (const auto& [name, node] : cluster_.nodes) {
     std::int64_t free = cluster_.freeCpu(name);

@@ -59,10 +59,12 @@ class Invariants : public ModelObserver {
 
   ModelCluster& cluster_;
   base::WallTime leads_since_ = cluster_.clock.wallNow();
-  std::vector<Move> moves_;                // The moves of the current leader.
-  std::set<Symbol> tried_;                 // The UIDs of pods whose dry-run eviction has passed.
-  std::vector<base::WallTime> evictions_;  // The evictions that the leader must know about.
-  base::WallTime unanswered_ = {};         // The last time at which calls could go unanswered.
+  std::vector<Move> moves_;  // The moves of the current leader.
+  std::set<Symbol> tried_;   // The UIDs of pods whose dry-run eviction has passed.
+  // The times of the evictions that the leader must know about.
+  std::vector<base::WallTime> evictions_;
+  // The last time at which a fault could leave the rebalancer's calls unanswered.
+  base::WallTime unanswered_ = {};
 };
 
 }  // namespace stowage::testing

@@ -122,7 +122,7 @@ ModelPod& ModelCluster::createPod(ModelWorkload& workload, const Symbol& running
   while (workload.hasStableNames() &&
          std::ranges::count(workload.members, ordinal, &ModelPod::ordinal) > 0)
     ++ordinal;
-  // A Deployment has also counted this pod in the replicas of its ReplicaSet.
+  // Raise the replicas of the Deployment's ReplicaSet too, or it would delete the extra pod.
   if (workload.is("Deployment")) ++workload.replica_sets[workload.revision].replicas;
   return createPodOf(workload, workload.revision, ordinal, running_on);
 }
@@ -277,7 +277,8 @@ void ModelCluster::runKubeScheduler(ModelPod& pod) {
   bind(pod, best);
 }
 
-// The kubelet restarts a container after 10 seconds, and doubles that time up to five minutes.
+// Lets the pod try to take its application's exclusive lock. If that fails and the container
+// crashes, the kubelet restarts it after 10 seconds, and doubles that delay up to five minutes.
 void ModelCluster::tryLock(ModelPod& pod) {
   if (pod.crashes > 0)
     edit(pod, [&](kubeapi::Pod& object) { object.status.restarts = pod.crashes; });

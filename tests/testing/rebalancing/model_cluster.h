@@ -34,13 +34,15 @@ class ModelObserver {
   virtual bool interrupt() { return false; }
   virtual void leaderChanged() {}
   virtual void dryRunPassed(const ModelPod& /*pod*/) {}
-  // The API server has accepted an eviction, or a request to the operator.
+  // The API server has accepted an eviction, or a request that the StatefulGroup operator move the
+  // pod.
   virtual void evicting(const ModelPod& /*pod*/) {}
   // The pod begins to terminate because of that eviction or request, which can be some time later.
   virtual void evicted(const ModelPod& /*pod*/) {}
   virtual void releasing(const ModelPod& /*pod*/) {}
-  // These run before a released pod is given back to its ReplicaSet, and after the ReplicaSet has
-  // reacted.
+  // A released pod is one that Stowage has detached from its ReplicaSet, so that a replacement
+  // starts first. givingBack() runs before such a pod is returned to its ReplicaSet, and gaveBack()
+  // after the ReplicaSet has reacted.
   virtual void givingBack(const ModelPod& /*pod*/) {}
   virtual void gaveBack(const ModelPod& /*pod*/) {}
   virtual void created(const ModelPod& /*pod*/) {}
@@ -60,8 +62,9 @@ class ModelCluster final : private rebalancing::Cluster {
 
   void configure(const std::string& settings);
   void setNode(const kubeapi::NodePtr& node);
-  void removeNode(const Symbol& name);        // Also removes the node's pods.
-  void removeNodeObject(const Symbol& name);  // Its pods stay until removeNode().
+  void removeNode(const Symbol& name);  // Also removes the node's pods.
+  // The node's pods remain until removeNode() is called.
+  void removeNodeObject(const Symbol& name);
   // The pods of an unreachable node are not ready. They are deleted after five minutes, but finish
   // terminating only when the node is reachable again.
   void setReachable(const Symbol& name, bool reachable);
@@ -69,7 +72,7 @@ class ModelCluster final : private rebalancing::Cluster {
   void setHotNodes(std::vector<Symbol> names);
   // Adds a workload with one pod on each node in `on`. These pods have been ready for a day.
   ModelWorkload& add(kubeapi::Pod pod, const std::vector<Symbol>& on = {});
-  // Deletes the controller, and creates another one under its name.
+  // Deletes the workload's controller, and creates a new one with the same name.
   void recreate(ModelWorkload& workload);
   ModelPod& createPod(ModelWorkload& workload, const Symbol& running_on = {});
   void edit(ModelPod& pod, const std::function<void(kubeapi::Pod&)>& change);
@@ -80,7 +83,8 @@ class ModelCluster final : private rebalancing::Cluster {
   void drain(const Symbol& node, const ModelWorkload* selected = nullptr);
   // Sends one eviction request as a drain would. Returns whether the pod was evicted.
   bool requestEviction(ModelPod& pod);
-  // Asks the eviction webhook, and records the attempt. It does not evict the pod.
+  // Returns the eviction webhook's verdict for the pod, and lets the webhook record the attempt. It
+  // does not evict the pod.
   drains::EvictionVerdict askWebhook(ModelPod& pod);
   void killLeader();
   // Delivers the former leader's last write to the API server, possibly for the second time.
@@ -108,15 +112,15 @@ class ModelCluster final : private rebalancing::Cluster {
   [[nodiscard]] std::vector<kubeapi::PodPtr> waitingFor(const Symbol& node) const;
   [[nodiscard]] const rebalancing::Plan& plan() const { return rebalancer_->plan(); }
 
-  // This class acts as a bool. While it is true, the rebalancer sees the objects as they were when
-  // it was set.
+  // This class is used like a bool. Assigning true freezes the rebalancer's view of the objects,
+  // and assigning false makes that view current again.
   class FrozenWatches {
    public:
     explicit FrozenWatches(ModelCluster& cluster) : cluster_(cluster) {}
     FrozenWatches& operator=(bool frozen);
     explicit operator bool() const { return objects || controllers; }
 
-    // A test can also freeze only one of these.
+    // A test can also set just one of these fields, to freeze only that part of the view.
     std::optional<snapshot::ClusterObjects> objects;
     std::optional<snapshot::Controllers> controllers;
 
@@ -136,19 +140,20 @@ class ModelCluster final : private rebalancing::Cluster {
   RecordingEventSink events;
   RecordingMetricSink metrics;
   ModelObserver* observer = &nobody_;
-  std::size_t evictions = 0;  // It also counts move requests to the operator.
+  std::size_t evictions = 0;  // The count includes move requests to the operator.
 
   bool webhook_works = false;
-  std::unique_ptr<ModelWebhook> webhook;  // It restarts with the leader.
-  // The calls of the webhook and the patches of pods are numbered from 1, and one of each can fail.
+  std::unique_ptr<ModelWebhook> webhook;  // The webhook restarts whenever the leader does.
+  // Webhook calls and pod patches are each counted from 1. The call with the number `lost_call` is
+  // lost, and the patch with the number `failed_patch` fails.
   int webhook_calls = 0;
   int lost_call = 0;
   int patches = 0;
   int failed_patch = 0;
   bool may_annotate = true;
   bool admission_down = false;    // No pod of namespace `default` can be created or patched.
-  std::set<Symbol> switched_off;  // The pods of these machines keep their last status.
-  std::optional<base::Rng> luck;  // If set, kube-scheduler takes pending pods in a random order.
+  std::set<Symbol> switched_off;  // Nodes that are powered off. Their pods keep their last status.
+  std::optional<base::Rng> luck;  // If set, kube-scheduler schedules pending pods in random order.
   bool rebalancer_hangs = false;
   bool plans_slowly = false;  // If set, a plan is made only when the test calls `slow_plan`.
   std::function<void()> slow_plan;
@@ -171,7 +176,7 @@ class ModelCluster final : private rebalancing::Cluster {
   bool may_read_services = true;
   bool may_read_autoscalers = true;
   bool may_set_deletion_cost = true;
-  std::size_t pod_quota = SIZE_MAX;  // It covers all namespaces.
+  std::size_t pod_quota = SIZE_MAX;  // The maximum number of pods in all namespaces together.
   base::Result<std::shared_ptr<const snapshot::UsageSample>> usage =
       base::fail(base::Code::kNotFound, "metrics.k8s.io is not served");
   base::Result<std::vector<kubeapi::PodPtr>> succeeded_pods;
@@ -267,7 +272,8 @@ class ModelCluster final : private rebalancing::Cluster {
   std::map<Symbol, kubeapi::PodPtr> last_drained_;
   base::WallTime next_autoscaling_{};
   std::vector<LateEviction> late_evictions_;
-  // The current leader's last write, with the version that its next write would send.
+  // The current leader's last write of the history. Its version is the one that the leader would
+  // send with its next write.
   std::optional<rebalancing::StoredHistory> last_write_;
   // The former leader's last write, in the same form.
   std::optional<rebalancing::StoredHistory> former_write_;

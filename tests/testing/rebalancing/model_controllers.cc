@@ -146,7 +146,8 @@ void ModelCluster::countFailure(ModelPod& pod) {
   job.inactive = ++job.failed > job.backoff_limit || action != "Count";
 }
 
-// If `revision` is unset, all pods count, and new pods get the workload's current revision.
+// Creates or deletes pods until `wanted` pods of the revision are active. If `revision` is unset,
+// pods of all revisions are counted, and new pods get the workload's current revision.
 void ModelCluster::keepReplicas(ModelWorkload& workload, std::optional<int> revision,
                                 std::size_t wanted) {
   const auto belongs = [&](const ModelPod& pod) { return !revision || pod.revision == revision; };
@@ -155,7 +156,7 @@ void ModelCluster::keepReplicas(ModelWorkload& workload, std::optional<int> revi
   if (is_job && !workload.job.failure_rules.empty()) active = workload.members.size();
   for (; active < wanted && admitsPodOf(workload); ++active)
     createPodOf(workload, revision.value_or(workload.revision), 0);
-  // Of pods with an equal rank, the youngest is deleted.
+  // If several pods have the lowest rank, the youngest is deleted.
   for (; active > wanted && !is_job; --active) {
     ModelPod* least = nullptr;
     for (ModelPod* pod : workload.members) {
@@ -222,8 +223,9 @@ void ModelCluster::runStatefulSet(ModelWorkload& workload) {
   if (outdated == nullptr && workload.partition == 0) workload.current_revision = workload.revision;
 }
 
-// The autoscaler counts a released pod as a replica. It ignores rollouts, so that a surge pod is
-// the only possible cause of a scale-up.
+// Simulates a HorizontalPodAutoscaler, which counts a released pod (one that Stowage has detached
+// from its ReplicaSet) as a replica. The model ignores rollouts, so it scales up only because of
+// the extra pod that a release creates.
 void ModelCluster::runAutoscaler(ModelWorkload& workload) {
   const ModelWorkload::Autoscaler& autoscaler = *workload.autoscaler;
   const auto is_extra = [](const ModelPod* pod) { return pod->released && pod->ready; };

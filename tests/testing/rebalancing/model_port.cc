@@ -18,7 +18,8 @@ using snapshot::ControllerKind;
 constexpr const char* kNoAnswer = "the API server does not answer";
 constexpr const char* kNoConfigMaps = "configmaps is forbidden";
 
-// The eviction of a released pod has its resourceVersion as a precondition.
+// A released pod is one that Stowage has detached from its ReplicaSet. Its eviction has the
+// resourceVersion as a precondition, so it fails if the pod has changed.
 bool isStaleRelease(const kubeapi::Pod& sent, const ModelPod& pod) {
   return sent.meta.labels.find("pod-template-hash") == nullptr && pod.workload->is("Deployment") &&
          sent.meta.resource_version != pod.object->meta.resource_version;
@@ -107,7 +108,7 @@ void ModelCluster::addObjectsOf(ModelWorkload& workload, snapshot::Snapshot& all
   budget->desired_healthy = budget->current_healthy - budget->disruptions_allowed;
   budget->expected_pods =
       static_cast<int>(workload.min_available ? workload.members.size() : workload.replicas);
-  // The scheduler does not watch finished pods, so they show only in this count.
+  // The scheduler does not watch finished pods, so it can notice them only in expectedPods.
   if (workload.min_available) budget->expected_pods += workload.finished_pods;
   budget->min_available = workload.min_available;
   budget->forbids_disruptions = !workload.min_available && workload.max_unavailable == 0;
@@ -313,7 +314,7 @@ void ModelCluster::drain(const Symbol& node, const ModelWorkload* selected) {
   }
 }
 
-// ---- releases ----
+// ---- patches that detach a pod from its ReplicaSet or return it ----
 
 void ModelCluster::applyPatch(ModelPod& pod, std::string_view patch) {
   const std::string_view meta = input::jsonMember(patch, "metadata");
@@ -362,7 +363,7 @@ EvictionResult ModelCluster::patchPod(const kubeapi::Pod& pod, const std::string
   return {};
 }
 
-// ---- the history ----
+// ---- the ConfigMap with the rebalancer's history ----
 
 bool ModelCluster::store(const StoredHistory& history) {
   if (stored_history.version.empty() || stored_history.version != history.version) return false;

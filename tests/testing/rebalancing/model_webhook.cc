@@ -21,8 +21,8 @@ void ModelWebhook::flush() {
   if (!cluster_.rebalancer_hangs) reviewer_.reportOutagesOfHandover(cluster_.config);
 }
 
-// A stale watch delivers this update after all earlier ones, so the webhook sees current objects
-// here.
+// Even a stale watch delivers updates in order. When this update arrives, the webhook has seen all
+// earlier ones, so the watches are unfrozen for this call.
 void ModelWebhook::observe(const kubeapi::PodPtr& before, const kubeapi::Pod& after) {
   auto frozen = std::exchange(cluster_.watches_frozen.objects, std::nullopt);
   reviewer_.observe(before, after, cluster_.config, !cluster_.rebalancer_hangs);

@@ -1,5 +1,5 @@
-// ModelWorkload and ModelPod: a controller and its pods in a ModelCluster, which owns them. A test
-// changes a workload by its fields. Not thread safe.
+// ModelWorkload is a controller in a ModelCluster, and ModelPod is one of its pods. The cluster
+// owns both. A test changes a workload by setting its fields. Not thread safe.
 #pragma once
 
 #include <map>
@@ -47,11 +47,11 @@ struct ModelWorkload {
   };
   std::optional<Autoscaler> autoscaler = {};
 
-  // Some applications take an exclusive lock. This says what a new pod does while another pod of
-  // the workload holds it.
+  // Some applications take an exclusive lock. SecondPod is the behaviour of a new pod while another
+  // pod of the workload holds that lock.
   enum class SecondPod : std::uint8_t { kRuns, kCrashes, kWaits };
   SecondPod second_pod = SecondPod::kRuns;
-  std::optional<int> broken_revision = {};  // Its pods never become ready.
+  std::optional<int> broken_revision = {};  // The pods of this revision never become ready.
 
   bool never_ready = false;                          // New pods never become ready.
   std::optional<base::Duration> crashes_after = {};  // New pods stay ready only for this time.
@@ -60,7 +60,8 @@ struct ModelWorkload {
   bool defers_evictions = false;  // An admission webhook allows only dry-run evictions.
   bool denies_patches = false;    // An admission webhook denies patches of the pods.
   bool unreadable = false;        // The watch omits the controller.
-  bool deleted = false;           // Resetting this recreates the controller with a new UID.
+  // Setting this back to false recreates the controller with a new UID.
+  bool deleted = false;
 
   // ModelCluster maintains the remaining fields.
 
@@ -93,7 +94,8 @@ struct ModelPod {
   std::optional<base::WallTime> starts_at = {};
   std::optional<base::WallTime> crashes_at = {};
   std::optional<base::WallTime> move_requested = {};
-  std::optional<base::WallTime> tries_lock_at = {};  // It is unset once the pod has the lock.
+  // The time of the pod's next attempt to take the lock. Unset once the pod has the lock.
+  std::optional<base::WallTime> tries_lock_at = {};
   int crashes = 0;
 
   [[nodiscard]] const Symbol& node() const { return object->spec.node_name; }

@@ -132,10 +132,11 @@ bool Promises::isMadeUp(Loss& loss) {
   if (controller == nullptr || controller->meta.uid != loss.controller) return true;
   loss.by_pods |= !cluster_.mayRead(workload) || workload.unreadable;
   loss.unrecorded |= !cluster_.may_store_history;
-  // Without a history and without the controller, no new leader can know that a pod is absent.
+  // If a new leader can read neither the history nor the controller, it cannot know that a pod is
+  // missing.
   if (loss.inherited && loss.unrecorded && loss.by_pods && !hasUnreadyPod(workload)) return true;
-  // Without the controller, the leader cannot distinguish a workload that has lost all its pods
-  // from a deleted one.
+  // If the leader cannot read the controller, a workload that has lost all its pods looks the same
+  // as a deleted workload.
   if (!cluster_.mayRead(workload) && loss.before > 1 &&
       std::ranges::all_of(workload.members, &ModelPod::terminates))
     return true;
@@ -295,8 +296,8 @@ void Promises::checkDeadlines(base::Duration time) {
     explained |= step.phase == Phase::kRunning && !step.message.empty();
   }
   bool may_wait = cluster_.config.rebalancing.mode == config::RebalancingMode::kDisabled;
-  // Waiting for the hourly budget is allowed here. The end of each scenario checks that the budget
-  // is available again within an hour.
+  // Waiting because of maxMovesPerHour ("budget") is allowed here. finishPlans() in story.cc checks
+  // that the plans still finish.
   for (const char* reason :
        {"window", "budget", "empty_nodes", "max_unavailable", "nodes_not_ready"})
     may_wait |= metric("paused", std::string("reason=") + reason) > 0;

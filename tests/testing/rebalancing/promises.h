@@ -28,12 +28,12 @@ class Promises {
   // Returns the workloads whose evicted pod has no replacement yet, or only a very recent one.
   [[nodiscard]] std::vector<ModelWorkload*> movingWorkloads() const;
   [[nodiscard]] bool drains() const;
-  // Describes any unfinished work that must eventually end in a cluster without faults. Returns an
-  // empty string if there is none.
+  // Describes any unfinished work, which the rebalancer must eventually complete if there are no
+  // faults. Returns an empty string if all work is done.
   [[nodiscard]] std::string whatIsLeft() const;
   [[nodiscard]] double metric(const std::string& name, const std::string& labels = "") const;
 
-  // Returns the names of the situations that put a guarantee to the test.
+  // Returns the names of the situations in which a guarantee could be violated.
   static std::vector<std::string> situations();
 
   std::vector<std::string> violations;
@@ -89,7 +89,8 @@ class Promises {
   double successes_ = 0;
   base::WallTime last_success_ = {};
   bool after_failure_ = false;  // A move has failed, and none has succeeded since.
-  int turns_to_store_ = 0;      // After this many steps, a new leader must know of that failure.
+  // The number of steps that the leader may still need to store that failure in its history.
+  int turns_to_store_ = 0;
   std::string progress_;
   Watch no_progress_;
   Watch at_bound_;

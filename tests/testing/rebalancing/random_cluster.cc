@@ -100,7 +100,7 @@ void RandomCluster::chooseJobRules(ModelWorkload& workload) {
 ModelWorkload& RandomCluster::newWorkload(bool arrives) {
   const std::string name = fmt::format("w{}", cluster_.workloads.size());
   PodBuilder pod = makePod(name);
-  // The scheduler does not know a CloneSet of OpenKruise.
+  // CloneSet (from OpenKruise) stands for a kind of controller that the scheduler does not know.
   constexpr std::array kKinds = {"Deployment",  "Deployment",    "Deployment",    "Deployment",
                                  "ReplicaSet",  "ReplicaSet",    "StatefulSet",   "StatefulSet",
                                  "StatefulSet", "StatefulGroup", "StatefulGroup", "Job",
@@ -143,7 +143,8 @@ void RandomCluster::holdRollout(ModelWorkload& workload) {
 }
 
 void RandomCluster::shrink(ModelPod& pod) {
-  // The scheduler cannot read the template of an unknown kind.
+  // Skip CloneSets. The scheduler cannot read their template, so it could not know that the
+  // replacement will be larger.
   if (pod.cpu() <= 100 || pod.workload->is("CloneSet")) return;
   cluster_.edit(pod, [](kubeapi::Pod& object) {
     object.spec.containers[0].requests = {{"cpu", kubeapi::Quantity::fromMilli(100)}};
@@ -163,7 +164,7 @@ void RandomCluster::spread(ModelWorkload& workload) {
     if (resized) shrink(pod);
     ++workload.replicas;
   }
-  // With a lower partition, the rollout would still replace some pods.
+  // Raise the partition to the number of replicas, or the rollout would still replace some pods.
   if (oneIn(15)) holdRollout(workload);
   if (workload.partition > 0) workload.partition = workload.replicas;
 }

@@ -1,4 +1,5 @@
-// The fixture for the tests of startFirst.
+// The fixture for the tests of startFirst, the setting that starts a replacement pod before the old
+// pod is evicted.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -14,7 +15,8 @@
 
 namespace stowage::testing {
 
-// Only node a can be removed. After each tick, run() checks that no workload has lost a ready pod.
+// The cluster has the nodes a, b and c, of which only a can be removed. After each tick, run()
+// checks that no workload has lost a ready pod.
 class StartFirst : public ::testing::Test {
  protected:
   static constexpr base::Duration kTick = std::chrono::seconds(5);

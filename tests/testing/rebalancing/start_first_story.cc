@@ -1,3 +1,6 @@
+// Implements playStartFirstStory(). Stowage "releases" a pod by detaching it from its ReplicaSet,
+// which then creates a replacement, the "surge pod". An "undo" gives the released pod back to the
+// ReplicaSet.
 #include "testing/rebalancing/start_first_story.h"
 
 #include <fmt/format.h>
@@ -38,7 +41,8 @@ bool hasAnnotation(const ModelPod& pod, const char* name) {
   return pod.object->meta.annotations.find(name) != nullptr;
 }
 
-// Also returns true if the metric is merely close to the value that causes a scale-up.
+// Returns whether a surge pod could make the autoscaler scale up. This includes a utilization that
+// is only close to the threshold.
 bool autoscalerMayReact(const ModelWorkload& workload) {
   return workload.autoscaler && workload.autoscaler->resource != "cpu" &&
          workload.autoscaler->utilization > 30;
@@ -113,8 +117,9 @@ class StartFirstStory final : public ModelObserver {
              servingPods(*pod.workload) - (pod.ready ? 1 : 0) < wantedPodsOf(*pod.workload);
     }));
   }
-  // After a failed surge, evicting the pod first is allowed only while the resulting backoff is in
-  // the history.
+  // Returns whether the pod may be evicted before its replacement starts. That is allowed after a
+  // surge has failed, but only while the rebalancer's history has a backoff that records the
+  // failure.
   [[nodiscard]] bool mayEvictFirst(const ModelPod& pod) const {
     if (!troubled_surges_.contains(pod.workload)) return false;
     if (!world_.may_store_history) return true;
@@ -151,7 +156,7 @@ class StartFirstStory final : public ModelObserver {
   void givingBack(const ModelPod& pod) override {
     tell("  giving back " + pod.object->meta.name.str());
     before_ = std::min(servingPods(*pod.workload), wantedPodsOf(*pod.workload));
-    // A rollout that has scaled the ReplicaSet down would have ended one of its pods anyway.
+    // If a rollout has scaled the ReplicaSet down, it would have deleted one of its pods anyway.
     const auto set = pod.workload->replica_sets.find(pod.revision);
     if (before_ > 0 &&
         (set == pod.workload->replica_sets.end() || set->second.replicas < pod.workload->replicas))
@@ -166,9 +171,9 @@ class StartFirstStory final : public ModelObserver {
     for (const ModelPod* old : std::exchange(old_pods_, {}))
       require(!old->terminates(), "an undo has deleted an old pod", old);
   }
-  // Records the old pods that an undo must not delete. It skips scale-downs and rollouts, which
-  // delete old pods anyway. It also skips unready pods, which the ReplicaSet deletes first, unless
-  // they are annotated against disruption.
+  // Records the old pods that an undo must not delete. Nothing is recorded during a scale-down or a
+  // rollout, because those delete old pods anyway. The ReplicaSet deletes unready pods first, so an
+  // unready pod is recorded only if it has the do-not-disrupt annotation.
   void noteOldPods(const ModelPod& pod) {
     const ModelWorkload& workload = *pod.workload;
     if (!seesAll() || denied_patches_.contains(&workload) || !isUnchanged(workload) ||
@@ -193,7 +198,8 @@ class StartFirstStory final : public ModelObserver {
         return !pod->ready && !pod->terminates() && pod->object->status.phase.view() == "Running";
       };
       const bool seems_refused = workload.over_quota || !world_.controllers_run || !seesAll();
-      // Only the rebalancer's own moves cause a backoff.
+      // Ignore pods that were released for a drain, because only the rebalancer's own moves cause a
+      // backoff.
       const bool is_surging = std::ranges::any_of(workload.members, [](const ModelPod* pod) {
         return pod->released && !isReleasedForDrain(*pod);
       });
@@ -300,7 +306,7 @@ class StartFirstStory final : public ModelObserver {
     if (world_.plan().state != state_) tell("  state: " + (state_ = world_.plan().state));
   }
 
-  // Causes an incident that is specific to startFirst.
+  // Makes one random change that matters only to startFirst.
   void causeOwnIncident() {
     ModelWorkload& workload = random_.anyOf(world_.workloads);
     const std::uint64_t what = random_.below(6);
@@ -404,7 +410,7 @@ class StartFirstStory final : public ModelObserver {
     for (int i = 0; i < 60 && (i < 2 || std::ranges::any_of(world_.pods, is_left)); ++i) {
       turn(std::chrono::seconds(15));
     }
-    // An undo waits for drainTimeout while the surge pod is annotated against disruption.
+    // If the surge pod has the do-not-disrupt annotation, an undo waits for drainTimeout.
     if (std::ranges::any_of(world_.pods, [&](const auto& entry) {
           return is_left(entry) && !entry.second.released &&
                  hasAnnotation(entry.second, "karpenter.sh/do-not-disrupt");
@@ -419,7 +425,8 @@ class StartFirstStory final : public ModelObserver {
 
   ModelCluster& world_;
   RandomCluster random_;
-  // This checker receives no events. Troubles only asks it whether a node is being emptied.
+  // Troubles needs a Promises object only to find out whether a node is being emptied, so this one
+  // receives no events.
   const Promises unfed_{world_};
   Troubles troubles_{world_, random_, unfed_};
   const std::size_t die_at_;
@@ -431,20 +438,21 @@ class StartFirstStory final : public ModelObserver {
   std::string state_;
 
   std::vector<std::string> violations_;
-  // How many ready pods the Deployment had at the release, by the released pod's UID.
+  // Maps a released pod's UID to the number of ready pods that its Deployment had at the release.
   std::map<Symbol, std::size_t> served_;
-  // The names of the Deployment's pods at the release, by the released pod's UID.
+  // Maps a released pod's UID to the names of its Deployment's pods at the release.
   std::map<Symbol, std::set<Symbol>> pods_at_release_;
   std::map<const ModelWorkload*, std::size_t>
       unchanged_since_release_;  // The value is the replica count.
-  // A surge of these workloads may have failed in a way that an eviction avoids.
+  // The workloads whose surge pod may have failed in a way that evicting first would avoid.
   std::set<const ModelWorkload*> troubled_surges_;
   std::vector<const ModelPod*> old_pods_;
   std::size_t before_ = 0;
   Symbol last_released_;
   std::size_t starting_before_ = 0;
   base::WallTime blind_until_;
-  std::set<const ModelWorkload*> denied_patches_;  // A webhook has denied patches of their pods.
+  // The workloads for which an admission webhook has denied pod patches.
+  std::set<const ModelWorkload*> denied_patches_;
 };
 
 }  // namespace

@@ -41,7 +41,8 @@ class Story final : public Invariants {
     if (plot_ != Plot::kScaleDowns && random_.oneIn(12))
       world_.may_store_history = world_.may_read_controllers = false;
     if (!troubled) random_.removeEmptyNodes();
-    // A plan does not add up the Job retries that its moves use, so give Jobs enough of them.
+    // Each move of a Job's pod can use up a retry, and a plan does not check the total. So give
+    // Jobs a high backoffLimit.
     for (ModelWorkload& workload : world_.workloads) {
       if (!troubled && workload.job.backoff_limit > 1) workload.job.backoff_limit = 100;
     }
@@ -147,7 +148,8 @@ class Story final : public Invariants {
     troubles_.proceed();
   }
 
-  // Frequent incidents end most plans early, so some scenarios have few besides their main fault.
+  // Injects the fault `main` and other random disturbances. Frequent disturbances end most plans
+  // early, so some scenarios have only a few.
   void playTrouble(const Troubles::Kind& main) {
     constexpr std::array<std::uint64_t, 3> kNoise = {4, 10, 40};
     noise_ = random_.anyOf(kNoise);
@@ -277,8 +279,8 @@ class Story final : public Invariants {
     if (!hasFailed()) require(false, "promise 4: the cluster does not come to rest: " + left);
   }
 
-  // The check needs readable controllers, because otherwise a replacement may be larger than
-  // planned.
+  // Checks that the plan was carried out exactly. The check is skipped if the scheduler cannot read
+  // the controllers, because a replacement may then be larger than planned.
   void expectCarriedOut(const rebalancing::Plan& plan) {
     if (hasFailed() || !world_.may_read_controllers) return;
     for (const auto& step : plan.steps)

@@ -1,4 +1,5 @@
-// This file lists all faults and incidents that Troubles can inject.
+// This file lists everything that Troubles can inject: faults, which last for some time, and
+// incidents, which change an object once.
 #include <array>
 
 #include "testing/builders/node_builder.h"
@@ -90,7 +91,7 @@ const std::vector<Troubles::Kind>& Troubles::kinds() {
       {"the controllers are down", 1,
        [](T& t) {
          // This fault is not combined with stale watches, because then neither the pods nor the
-         // status would show that a workload lacks a pod.
+         // controller's status would show that a workload lacks a pod.
          return t.lag_ > 0 ? End() : setFor(t.cluster_.controllers_run, false);
        }},
       {"the rebalancer hangs", 1, [](T& t) { return setFor(t.cluster_.rebalancer_hangs, true); }},

@@ -124,7 +124,7 @@ ModelWorkload& Troubles::victim() {
       }
     }
   }
-  // The first workload is the DaemonSet.
+  // Skip the first workload, which is the DaemonSet.
   ModelWorkload& chosen = likely.empty() || random_.oneIn(5)
                               ? cluster_.workloads[1 + random_.below(cluster_.workloads.size() - 1)]
                               : *random_.anyOf(likely);

@@ -36,7 +36,7 @@ class Troubles {
   void begin(const Kind& kind, bool lasting = false);
   void causeIncident();
   void scaleDown();
-  // Scales a workload up by one pod, which it cannot create until endAll().
+  // Scales a workload up by one pod, and makes a quota reject its new pods until endAll().
   void exceedQuota();
   void changeLeader();
   // Ends the faults that have expired. Call this before each tick.

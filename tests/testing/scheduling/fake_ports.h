@@ -1,4 +1,5 @@
-// Fakes of the scheduler's ports, which record the calls that they receive. Not thread safe.
+// Fakes of the interfaces through which the scheduler calls other components (its ports). They
+// record the calls that they receive. Not thread safe.
 #pragma once
 
 #include <functional>

@@ -20,7 +20,8 @@
 
 namespace stowage::testing {
 
-// A bind may wait this long for other schedulers and DaemonSets.
+// The time for which the scheduler may delay a binding, so that other schedulers and DaemonSets can
+// place their pods first.
 inline constexpr base::Duration kYieldPeriod = std::chrono::seconds(2);
 
 // Takes a plugin out of all extension points.
@@ -53,7 +54,7 @@ class SchedulerHarness {
  public:
   explicit SchedulerHarness(const HarnessOptions& options = HarnessOptions());
 
-  // Schedules pods until none is ready for an attempt, and returns the number of attempts.
+  // Runs scheduling attempts until no pod is left to try, and returns the number of attempts.
   int settle();
   // Advances the clock, and runs the timers that are due.
   void advance(base::Duration step);

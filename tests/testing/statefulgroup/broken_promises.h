@@ -1,6 +1,6 @@
-// Reports violated guarantees, such as a shard that the operator took below its minimum, or a lost
-// write that had been acknowledged. A busy machine never explains these, so retrying the test must
-// not hide them. Not thread safe.
+// Reports violated guarantees, for example that the operator left a shard with too few available
+// members, or that an acknowledged write was lost. A slow test machine cannot cause such a
+// violation, so retrying the test must not hide it. Not thread safe.
 #pragma once
 
 #include <string>

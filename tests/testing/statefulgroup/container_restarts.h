@@ -7,7 +7,8 @@
 
 namespace stowage::testing {
 
-// Returns the statuses, from before the update, of the containers that the update restarts.
+// Returns the old statuses of the containers that restart when the pod changes from `before` to
+// `after`.
 std::vector<nlohmann::json> restartedBy(const nlohmann::json& before, const nlohmann::json& after);
 // Returns true if any of these containers has not restarted yet.
 bool runsStill(const nlohmann::json& pod, const std::vector<nlohmann::json>& containers);

@@ -27,7 +27,8 @@ std::string differenceOfPod(const SimulatedCluster& cluster, const std::string& 
   const Json& spec = group["spec"];
   if (imagesIn(pod["spec"]["containers"]) != imagesIn(spec["template"]["spec"]["containers"]))
     return name + " has another image";
-  // The InvariantChecker trusts this field to tell which pods have the spec's hooks.
+  // The InvariantChecker uses status.updateRevision to find the pods that have the spec's hooks, so
+  // that field must be correct.
   if (textAt(pod, "/metadata/labels/controller-revision-hash") !=
       textAt(group, "/status/updateRevision"))
     return name + " is not at status.updateRevision";
@@ -49,7 +50,7 @@ std::string differenceOfPod(const SimulatedCluster& cluster, const std::string& 
 
 std::string differenceFromSpec(const SimulatedCluster& cluster) {
   const Json& group = *cluster.find(Resource::kGroups, "db");
-  // The InvariantChecker judges evictions only once this field is current.
+  // The InvariantChecker checks evictions only while status.observedGeneration is up to date.
   if (group["status"]["observedGeneration"] != group["metadata"]["generation"])
     return "status.observedGeneration is out of date";
   const std::set<std::string> wanted =

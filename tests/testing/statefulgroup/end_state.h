@@ -1,4 +1,4 @@
-// Compares the objects of a group with its spec, without relying on the operator's status.
+// Compares the objects of a StatefulGroup with its spec, without relying on the operator's status.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace stowage::testing {
 
-// Returns the first way in which the group "db" differs from what its spec asks for, or an empty
-// string. The spec must have no partition.
+// Describes the first difference between the group "db" and its spec. Returns an empty string if
+// they match. The spec must not set a rollout partition.
 std::string differenceFromSpec(const SimulatedCluster& cluster);
 
 }  // namespace stowage::testing

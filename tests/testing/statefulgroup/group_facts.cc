@@ -77,7 +77,8 @@ std::string shortage(const Json& spec, const std::string& shard, const std::vect
                      int ordinal) {
   const std::vector<int> wanted = wantedIn(spec, shard);
   if (wanted.empty()) return {};  // the whole shard is being removed
-  int left = 0;                   // wanted members that have left the consensus and will join again
+  // `left` counts the members in the spec that have left the consensus and will rejoin.
+  int left = 0;
   int there = 0;
   int serving = 0;  // excludes the member with `ordinal`
   bool votes = false;
@@ -99,8 +100,8 @@ std::string shortage(const Json& spec, const std::string& shard, const std::vect
   const int asked = spec.value("/consensus/voters"_json_pointer, static_cast<int>(wanted.size()));
   const int before = std::max(there, std::min(asked, static_cast<int>(wanted.size())) - left);
   const bool leaves = std::find(wanted.begin(), wanted.end(), ordinal) == wanted.end();
-  // A removal makes the shard smaller. But a member that serves may only be removed if the shard
-  // had enough members before.
+  // Removing a member shrinks the shard, so the minimum for the smaller size applies. However, an
+  // available member may be removed only if the shard met its minimum before the removal.
   const int after = leaves && votes ? before - 1 : before;
   const bool enough = serving >= floorIn(spec, after) &&
                       (!leaves || !serves || serving + 1 >= floorIn(spec, before));

@@ -1,5 +1,5 @@
-// Pure functions that compute what a group's spec requires, independently of the operator's code.
-// InvariantChecker and HistoryJudge use them.
+// Pure functions that compute what a StatefulGroup's spec requires, independently of the operator's
+// code. InvariantChecker and HistoryJudge use them.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -8,7 +8,7 @@
 
 namespace stowage::testing {
 
-// Returns the ordinals that the spec asks for in a shard.
+// Returns the ordinals of the members that the shard should have according to the spec.
 std::vector<int> wantedIn(const nlohmann::json& spec, const std::string& shard);
 bool isWantedIn(const nlohmann::json& spec, const std::string& shard, int ordinal);
 // Returns true if the pod has failed or succeeded.
@@ -27,8 +27,9 @@ struct ShardPod {
   bool serves = false;
   bool left = false;  // the member has left the consensus, but its pod still exists
 };
-// Returns why a shard with these pods needs the member with `ordinal`. An empty result means that
-// the member may be disrupted, or removed if the spec does not include it.
+// Returns a message if too few members of the shard would be available without the member with
+// `ordinal`. An empty result means that the member may be disrupted, or removed if the spec does
+// not include it.
 std::string shortage(const nlohmann::json& spec, const std::string& shard,
                      const std::vector<ShardPod>& pods, int ordinal);
 // Like shortage(), but counts only the members that have a pod.

@@ -1,5 +1,5 @@
-// GroupHarness: runs the operator for one group, "ns/db", on a simulated cluster with a simulated
-// kubelet. An InvariantChecker judges every write. Not thread safe.
+// GroupHarness runs the operator for one StatefulGroup, "ns/db", on a simulated cluster with a
+// simulated kubelet. An InvariantChecker checks every write. Not thread safe.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -21,8 +21,8 @@
 
 namespace stowage::testing {
 
-// Fake agents whose answers the test decides. Each request is recorded in `asked`, for example as
-// "switchover db-0-1".
+// Fakes the agents that run hooks in the members' pods. The test decides their responses. Each
+// request is recorded in `asked`, for example as "switchover db-0-1".
 class ScriptedHooks final : public statefulgroup::HookCaller {
  public:
   statefulgroup::HookAnswer ask(const statefulgroup::HookRequest& request) override;
@@ -31,7 +31,8 @@ class ScriptedHooks final : public statefulgroup::HookCaller {
   std::function<statefulgroup::HookAnswer(const statefulgroup::HookRequest&)> answer;
   // Called with each member that has left the consensus.
   std::function<void(const std::string& pod)> on_leave;
-  // If this returns true for a pod, its agent refuses post-restart, regardless of `answer`.
+  // If this returns true for a pod, its agent refuses the post-restart hook (the check that the
+  // member has caught up), regardless of `answer`.
   std::function<bool(const std::string& pod)> is_out_of_sync;
   // Called with each member that has caught up.
   std::function<void(const std::string& pod)> on_caught_up;
@@ -66,8 +67,8 @@ class GroupHarness {
   // Calls pass() and kubelet() until neither changes anything. The test fails if that takes too
   // long or an invariant is violated.
   void settle();
-  // Answers the hook requests in pod annotations: `leave` with `to_leave`, and all others with
-  // "done".
+  // Answers the hook requests that the operator has written to pod annotations. A `leave` request
+  // gets the answer `to_leave`, and every other request gets "done".
   void answerByAnnotation(const std::string& to_leave = "done");
   // Restarts the operator.
   void restart();
@@ -92,7 +93,8 @@ class GroupHarness {
   [[nodiscard]] std::string condition(const std::string& type) const;
   // Pods that were deleted or evicted since the last call, in order.
   std::vector<std::string> takeRemovals();
-  // Returns how long shards have been at or below their minimum since the operator started.
+  // Returns how long shards have been at or below their minimum of available members since the
+  // operator started.
   [[nodiscard]] std::map<std::string, statefulgroup::MinAvailableTimes::Seconds> minAvailableTimes()
       const {
     return reconciler_->minAvailableTimes().read();

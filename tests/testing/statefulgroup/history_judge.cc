@@ -95,8 +95,9 @@ bool isWanted(const Json& object, const Json& spec) {
 void HistoryJudge::see(const Change& change) {
   Objects& objects = objects_[change.resource];
   if (change.kind == Change::Kind::kLost) {
-    // Only pods are forgotten. The new list of another resource may arrive after a pod's removal,
-    // and checking that removal needs the last known state of the group.
+    // After an interrupted watch, forget only pods. Other resources may be listed again only after
+    // a pod's removal has been seen, and checking that removal needs the last known state of the
+    // group.
     if (change.resource != "pods") return;
     objects.clear();
     holders_.clear();
@@ -222,7 +223,7 @@ void HistoryJudge::judgeRemoval(const Json& pod, const char* what) {
 }
 
 // Checks that the PodDisruptionBudget allowed only a safe eviction. The check applies once the
-// operator has observed the spec, and counts the members that have a pod. Like the budget, it does
+// operator has observed the spec, and counts only members that have a pod. Like the budget, it does
 // not take lost nodes into account.
 void HistoryJudge::judgeDrain(const Json& pod) {
   const Json* group = groupOf(pod);
@@ -260,8 +261,8 @@ bool HistoryJudge::hasReasonToGo(const Json& pod, const Json& group, const Json&
          waitsForItsNode(pod);
 }
 
-// A pod is outdated if its revision differs from the newest one or from status.updateRevision.
-// Those two differ after a rollback.
+// A pod is outdated if its revision differs from the newest ControllerRevision or from
+// status.updateRevision. Both are checked because they differ after a rollback.
 bool HistoryJudge::isOutdated(const Json& pod, const Json& group) const {
   const std::string revision = labelOf(pod, "controller-revision-hash");
   std::int64_t newest = -1;
@@ -302,7 +303,7 @@ void HistoryJudge::judgeClaim(const Json& claim) {
     const Json policy = spec.value("persistentVolumeClaimRetentionPolicy", Json::object());
     const bool scaled = policy.value("whenScaled", "") == "Delete" && !isWanted(claim, spec);
     const bool deleted = policy.value("whenDeleted", "") == "Delete" && isGoing(*group);
-    // The volume controller sets this phase when the volume does not exist.
+    // The volume controller sets the claim's phase to Lost when its volume does not exist.
     const bool replaced = policy.value("whenReplaced", "") == "Delete" &&
                           spec.value("/recovery/volumeLoss"_json_pointer, "") == "Replace" &&
                           (claim.value("/status/phase"_json_pointer, "") == "Lost" ||

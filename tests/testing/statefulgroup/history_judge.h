@@ -1,8 +1,9 @@
-// HistoryJudge checks the history of a namespace on a real API server, change by change. It shares
-// no code with the operator. It reports these violations:
+// HistoryJudge checks the StatefulGroup operator by replaying, in order, all changes to the objects
+// of a namespace on a real API server. It shares no code with the operator. A shard "needs" a
+// member if too few members would be available without it. These violations are reported:
 // - The operator deleted or restarted a member that its shard needed. A restarted member counts
-//   as unavailable until it serves again.
-// - The operator deleted or restarted a serving, up-to-date member without a reason.
+//   as unavailable until it is ready again.
+// - The operator deleted or restarted an available, up-to-date member without a reason.
 // - Another client was able to evict a member that its shard needed.
 // - Two running pods are the same member, or use the same claim.
 // - The operator deleted a claim that the spec retains.
@@ -33,8 +34,9 @@ struct Change {
   nlohmann::json object;
 };
 
-// The operator's successful requests. Evictions by other clients are judged as well, since the
-// operator's budgets should prevent the harmful ones.
+// The operator's successful requests, which distinguish its actions from those of other clients.
+// Evictions by other clients are checked too, because the operator's PodDisruptionBudgets should
+// prevent harmful evictions.
 struct OperatorActions {
   std::set<std::string> removed;  // uids of objects
   // The pods whose specs the operator changed, as "uid/resourceVersion" from before the change.
@@ -66,8 +68,8 @@ class HistoryJudge {
   void judgeChange(const Json& before, const Json& after);
   void judgeClaim(const Json& claim);
   [[nodiscard]] const Json* groupOf(const Json& object) const;
-  // Returns the specs that the operator may have acted on: the current one, and the one of
-  // status.observedGeneration.
+  // Returns the specs that the operator may have acted on: the current spec, and the spec of the
+  // generation in status.observedGeneration.
   [[nodiscard]] std::vector<Json> specsOf(const Json& group) const;
   // Returns true if a container of the pod has yet to restart after an in-place update.
   [[nodiscard]] bool isBeingRestarted(const Json& pod) const;

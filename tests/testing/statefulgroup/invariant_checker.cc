@@ -1,3 +1,4 @@
+// I1, I2 and so on are the operator's invariants, which docs/reference/statefulgroup.md lists.
 #include "testing/statefulgroup/invariant_checker.h"
 
 #include <algorithm>
@@ -56,8 +57,8 @@ std::string shortageWithout(const std::string& pod, const SimulatedCluster& befo
   return shortage(spec, shard, shardPods(shard, before), ordinal);
 }
 
-// Returns true if the operator has updated containers in place, and they have not restarted or are
-// not ready yet.
+// Returns true if the operator has updated the pod's containers in place, and they have not yet
+// restarted and become ready.
 bool isBeingRestarted(const Json& pod) {
   const bool recorded = noteOn(pod, "stowage.dev/operation").find("\"was\"") != std::string::npos;
   const bool done = imagesIn(pod["spec"]["containers"]) ==
@@ -77,9 +78,10 @@ bool hasBeenLetGo(const std::string& pod, const SimulatedCluster& cluster) {
           noteOn(object, "stowage.dev/answer") == "done " + asked.substr(question.size()));
 }
 
-// Without a majority, the consensus cannot remove a member. `objects` is either the cluster or the
-// caches. A member that ended without leaving still counts after its pod was deleted. With
-// membership mode HTTP, its claims show that it is still a member.
+// Returns true if at most half of the shard's members are available, so that the consensus cannot
+// remove a member. `objects` is either the cluster or the caches. A member whose pod was deleted is
+// still a member unless it has left the consensus. With membership mode HTTP, such members are
+// found by their claims.
 bool hasNoMajority(const std::string& shard, const SimulatedCluster::Objects& objects,
                    const Json& spec) {
   std::set<std::string> members;
@@ -158,7 +160,7 @@ void InvariantChecker::judge(const std::string& verb, const SimulatedCluster::Ke
     if (const std::string owner = ownerOf(*target); !owner.empty() && !is("/metadata/uid", owner))
       violated("I5 " + verb + " on " + object.second + ", which somebody else owns");
   }
-  // The owner references of claims follow whenDeleted, also while the group is paused.
+  // Even in a paused group, the operator updates the claims' owner references to match whenDeleted.
   const bool owners = object.first == Resource::kClaims && verb == "patch" &&
                       body["metadata"].contains("ownerReferences");
   if (!is("/spec/managementPolicy", "Managed") && verb != "replace" && !owners &&
@@ -174,7 +176,8 @@ void InvariantChecker::judgePod(const std::string& verb, const std::string& pod,
                                 const SimulatedCluster& before, const Json& group) {
   if (verb == "create") return judgeCreation(body, before);
   if (verb == "patch") judgeLabel(pod, body, before);
-  // A new image restarts the container, and a PodDisruptionBudget cannot prevent that.
+  // A patch that changes the image is checked like a deletion, because it restarts the container
+  // and a PodDisruptionBudget cannot prevent that.
   if (verb != "patch" || changesImage(*before.find(Resource::kPods, pod), body))
     judgeRemoval(pod, before, group);
 }
@@ -191,8 +194,8 @@ void InvariantChecker::judgeRemoval(const std::string& pod, const SimulatedClust
   if (!as_seen.empty()) violations_.insert(violations_.end(), faults.begin(), faults.end());
 }
 
-// I1 also covers evictions by other clients, because the budgets must refuse unsafe ones. The check
-// applies once the operator has observed the spec, and counts the members that have a pod.
+// Checks I1 for another client's eviction, which a PodDisruptionBudget must refuse if it is unsafe.
+// The check applies once the operator has observed the spec. It ignores members without a pod.
 void InvariantChecker::judgeDrain(const std::string& pod, const SimulatedCluster& before) {
   judgeEviction(pod, before, shardPods(placeOf(pod).first, before));
 }
@@ -208,8 +211,8 @@ void InvariantChecker::judgeEviction(const std::string& pod, const SimulatedClus
       group->value("/status/observedGeneration"_json_pointer, 0) !=
           (*group)["metadata"]["generation"])
     return;
-  // A budget counts the pods of a lost node as healthy until the pod garbage collector deletes
-  // them.
+  // Skip the check if a node is lost. A PodDisruptionBudget counts that node's pods as healthy
+  // until the pod garbage collector deletes them.
   const auto names = podsOf(shard, before);
   if (std::any_of(names.begin(), names.end(),
                   [&](const std::string& other) { return before.hasLostNode(other); }))
@@ -245,10 +248,10 @@ bool InvariantChecker::isBehind(const std::string& pod, const SimulatedCluster& 
              textAt(group, "/status/updateRevision");
 }
 
-// Returns the pods in the shard of `beside`, and counts members that are behind as not serving. If
-// `beside` may be behind itself, losing it loses no copy of the data, so they count as serving. If
-// `asked` is true, the operator had to query the agents, so it also knows which members have fallen
-// out of sync since they started.
+// Returns the pods in the same shard as the pod `beside`. Members that have not joined or caught up
+// are marked as not serving. The exception is when `beside` may not have caught up either, because
+// disrupting it then loses no copy of the data. `asked` means that the operator had to query the
+// agents first, so members that have fallen out of sync since they started are marked too.
 std::vector<ShardPod> InvariantChecker::podsInSync(const std::string& beside,
                                                    const SimulatedCluster& cluster,
                                                    const Json& spec, bool asked) const {
@@ -267,9 +270,9 @@ std::vector<ShardPod> InvariantChecker::podsInSync(const std::string& beside,
   return pods;
 }
 
-// Checks I14. Returns true if the member leads or has stepped down, and no other member leads. A
-// member whose agent has never answered is exempt, because the operator waits for it only for a
-// limited time.
+// Checks I14. Returns true if the member is the leader or has just stepped down, and no other
+// member has become the leader. A member whose agent has never answered is exempt, because the
+// operator waits for such an agent only for a limited time.
 bool InvariantChecker::lacksSuccessor(const std::string& pod, const SimulatedCluster& before,
                                       const Json& spec) const {
   const Json& object = *before.find(Resource::kPods, pod);
@@ -291,8 +294,9 @@ bool InvariantChecker::lacksSuccessor(const std::string& pod, const SimulatedClu
   return true;
 }
 
-// Checks I13 and I16. A second leader label is reported only if the caches show the first one,
-// because the caches of a running operator are never stale enough to miss it.
+// Checks the role labels (I13 and I16). Labelling a second pod as leader is a violation only if the
+// caches show the first leader's label. The caches of a real operator are never stale enough to
+// miss that label.
 void InvariantChecker::judgeLabel(const std::string& pod, const Json& patch,
                                   const SimulatedCluster& before) {
   const auto cached = caches_.objects().find({Resource::kPods, pod});
@@ -316,8 +320,8 @@ void InvariantChecker::judgeLabel(const std::string& pod, const Json& patch,
   }
 }
 
-// Records the shards that the spec does not include, so that they count as newly added once it
-// does. The operator's caches may still show an earlier spec with fewer shards.
+// Records the shards that are not in the spec, so that they count as new if the spec adds them
+// later. The cached spec is considered too, because it may be older and have fewer shards.
 void InvariantChecker::noteUnwantedShards(const Json& group) {
   constexpr int kMostShards = 16;
   const std::string uid = textAt(group, "/metadata/uid");
@@ -329,7 +333,7 @@ void InvariantChecker::noteUnwantedShards(const Json& group) {
   for (int shard = wanted; shard < kMostShards; ++shard) awaiting_first_leader_.insert(shard);
 }
 
-// Checks I15 from the labels of ready pods, because clients find the leader by those labels.
+// Checks I15 using the role labels of ready pods, because clients find the leader by those labels.
 void InvariantChecker::judgeLeaders(const SimulatedCluster& cluster, const Json& group) {
   if (group["spec"]["consensus"]["type"] == "None") return;
   for (const std::string& pod : cluster.names(Resource::kPods)) {
@@ -341,7 +345,7 @@ void InvariantChecker::judgeLeaders(const SimulatedCluster& cluster, const Json&
     bool switches = false;
     for (const std::string& name : podsOf(shard, cluster)) {
       const Json& other = *cluster.find(Resource::kPods, name);
-      // A terminating pod gets no new label.
+      // The operator does not relabel a terminating pod, so use the role that the pod reports.
       const bool leads =
           isTerminatingObject(other) ? saysItLeads(other) : labelledAs(other) == "leader";
       led = led || (leads && readyCondition(other));
@@ -390,10 +394,11 @@ bool InvariantChecker::isOnSilentNode(const std::string& pod,
 }
 
 // Checks the deletion of a pod:
-// - I1, I2: a serving pod is deleted only if enough others serve and no other is terminating.
-// - I3: pods that do not serve are also deleted one at a time, and never the only one that knows
-//   the newest term.
-// - I8: a member leaves the consensus before it is removed, and enough others remain.
+// - I1, I2: an available pod is deleted only if enough other pods of its shard are available and
+//   none is terminating.
+// - I3: unavailable pods are also deleted one at a time. A pod is never deleted while it is the
+//   only member that knows the latest election term.
+// - I8: a member leaves the consensus before it is removed, and enough other members remain.
 void InvariantChecker::findFaults(const std::string& pod, const SimulatedCluster& before,
                                   const Json& spec, Faults& faults) const {
   const auto [shard, ordinal] = placeOf(pod);

@@ -20,15 +20,15 @@ class InvariantChecker {
   explicit InvariantChecker(const SimulatedView& caches, std::string group = "db")
       : caches_(caches), group_(std::move(group)) {}
   // Declares that a second operator writes at the same time. Each operator may then disrupt one
-  // member, but enough others must still serve.
+  // member, but enough other members must stay available.
   void besideAnotherOperator(bool is = true) { beside_another_ = is; }
-  // Call this before the write is carried out.
+  // Checks one write of the operator. Call this before the write is applied.
   void judge(const std::string& verb, const SimulatedCluster::Key& object, const Json& body,
              const SimulatedCluster& before);
   // Checks an eviction by another client that the pod's budget has allowed.
   void judgeDrain(const std::string& pod, const SimulatedCluster& before);
-  // Checks budgets, labels and status. Call this after a reconcile on current caches has written
-  // nothing, because only then are they final.
+  // Checks PodDisruptionBudgets, labels and status. These are final only after a reconcile with
+  // up-to-date caches has written nothing, so call this only then.
   void judgeAtRest(const SimulatedCluster& cluster);
 
   [[nodiscard]] const std::vector<std::string>& violations() const { return violations_; }
@@ -64,7 +64,8 @@ class InvariantChecker {
   std::string group_;
   bool beside_another_ = false;
   std::string group_uid_;
-  // The shards that were added to this group, or may be added, and have had no leader since.
+  // The shards that are new to this group and have not had a leader yet. The set also contains the
+  // shards that the spec may add later.
   std::set<int> awaiting_first_leader_;
   std::vector<std::string> violations_;
 };

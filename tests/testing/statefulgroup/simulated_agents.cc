@@ -61,7 +61,7 @@ void SimulatedAgents::finish(Agent& agent) {
     std::erase_if(members, [&](const std::string& member) {
       return shardIndexOf(member) == shardIndexOf(run.pod);
     });
-  // Like the Valkey recipe, the hook does nothing in a shard that is about to be removed.
+  // As in the Valkey recipe, `join` does nothing in a shard that is about to be removed.
   if (run.verb == HookVerb::kJoin && run.in_wanted_shard) members.insert(run.subject);
   if (run.adds_shard) emptied_shards.erase(shardIndexOf(run.pod));
 }
@@ -96,7 +96,7 @@ bool SimulatedAgents::delaysSwitchover(const kubeapi::MemberPod& pod) {
   return of_version_0_4 && agents_[pod.meta.uid.str()].running;
 }
 
-// This follows HookRunner::answer() in cmd/agent.
+// This mirrors the logic of HookRunner::answer() in cmd/agent.
 HookAnswer SimulatedAgents::ask(const HookRequest& request) {
   using Kind = HookAnswer::Kind;
   update();

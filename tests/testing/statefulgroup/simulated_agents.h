@@ -1,6 +1,7 @@
-// SimulatedAgents answers the operator as the stowage-agent of each pod does, with hooks that take
-// time. It also models the system that the hooks change: which members and shards belong to it.
-// Whenever a hook starts, it checks guarantee I17: no opposite hook is running. Not thread safe.
+// SimulatedAgents simulates the stowage-agent in each pod, which runs hooks for the operator. Hooks
+// take time, and change which members and shards belong to the simulated application. Whenever a
+// hook starts, the class checks that no opposite hook is running, such as `join` and `leave` for
+// the same member (I17 in docs/reference/statefulgroup.md). Not thread safe.
 #pragma once
 
 #include <functional>
@@ -28,21 +29,22 @@ class SimulatedAgents {
 
   // Answers `join`, `leave` and `removeShard`.
   statefulgroup::HookAnswer ask(const statefulgroup::HookRequest& request);
-  // Returns whether the pod's agent makes a switchover wait for another hook.
+  // Returns whether the pod's agent would delay a switchover until another hook has ended.
   [[nodiscard]] bool delaysSwitchover(const kubeapi::MemberPod& pod);
   // Finishes the hooks whose time is over, and forgets those whose containers have stopped.
   void update();
 
   // Decides how a hook that starts now will end. By default it succeeds at once.
   std::function<Outcome(const statefulgroup::HookRequest&)> outcome;
-  // The agents of version 0.4.0 ignore `cancelled`, and run a switchover only after other hooks.
+  // Simulates agents of version 0.4.0. They ignore a request's `cancelled` field, and run a
+  // switchover only after other hooks have ended.
   bool of_version_0_4 = false;
 
   std::vector<std::string> started;  // For example "join db-1-0".
   std::vector<std::string> violations;
   // The members that have joined and not left, by pod name.
   std::set<std::string> members;
-  // The shards in which removeShard has started, and that no member has brought back since.
+  // The shards in which removeShard has started, and that no `join` hook has added again since.
   std::set<int> emptied_shards;
 
  private:
@@ -59,7 +61,8 @@ class SimulatedAgents {
   };
   struct Agent {
     std::optional<Run> running;
-    std::optional<Run> failed;  // It is kept until a call has taken the result.
+    // The last failed run. It is kept until a call has returned the failure.
+    std::optional<Run> failed;
     std::set<std::string> finished;
   };
 

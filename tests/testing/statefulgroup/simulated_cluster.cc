@@ -38,7 +38,8 @@ std::string broken(const Json& object, const std::string& uid, const std::string
   return {};
 }
 
-// Resources can change only through the resize subresource, which can change nothing else.
+// Returns an error message if the patch is not allowed. A pod's resources can change only through
+// the resize subresource, and that subresource cannot change anything else.
 std::string wrongPodChange(const Json& pod, const Json& changes, std::string_view subresource) {
   if (!changes.contains("/spec/containers"_json_pointer)) return {};
   const Json& before = pod["spec"]["containers"];
@@ -312,7 +313,8 @@ Answer SimulatedCluster::evict(const ObjectName& pod, const Preconditions& preco
   if (!budgetsAllow(*found, why)) return refusal(Code::kTooManyRequests, "TooManyRequests", why);
   why = broken(*found, preconditions.uid.str(), preconditions.resource_version);
   if (!why.empty()) {
-    // The real API server has already charged the eviction to the budget at this point.
+    // The real API server records the eviction in the PodDisruptionBudget before it checks the
+    // preconditions.
     if (remembers_evictions) rememberEviction(*found);
     return refusal(Code::kConflict, "Conflict", why);
   }

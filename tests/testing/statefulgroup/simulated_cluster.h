@@ -55,20 +55,21 @@ class SimulatedCluster final : public statefulgroup::ObjectApi {
   // ---- Pod lifecycle. A call does nothing if the pod's state does not allow the change.
   void schedule(const std::string& pod);              // binds the pod to a node and starts it
   void setReady(const std::string& pod, bool ready);  // the pod must be running
-  // Sets the pod's role label and term. A term of 0 means that the member reports no term.
+  // Sets the pod's role label and election term. A term of 0 means that the member reports no term.
   void setRole(const std::string& pod, const std::string& role, std::int64_t term = 0);
   // Like setRole(), for a group with an HTTP role probe. The role appears in the caches, and no
   // label is set.
   void reportRole(const std::string& pod, const std::string& role, std::int64_t term = 0);
   // Simulates containers that exit and are restarted by the kubelet. The pod is then not ready.
   void crash(const std::string& pod);
-  // Sets or clears state that the API does not show (simulated_objects.h).
+  // Sets or clears a flag for pod state that the API does not show. simulated_objects.h lists the
+  // flags.
   void mark(const std::string& pod, const char* state, bool is);
   void finish(const std::string& pod);  // removes a terminating pod
   void end(const std::string& pod, const std::string& phase);
   void drain(const std::string& pod);  // another client evicts the pod
-  // Deletes the pod's node. The pod's status stays as it is until collect(), the pod garbage
-  // collector, deletes the pod. Each pod has a node of its own.
+  // loseNode() deletes the pod's node, which no other pod uses. The pod keeps its status until
+  // collect() deletes it, as the pod garbage collector would.
   void loseNode(const std::string& pod);
   void collect(const std::string& pod);
   // Removes the member from its shard's consensus.
@@ -92,7 +93,8 @@ class SimulatedCluster final : public statefulgroup::ObjectApi {
   void collectAbandoned();
   // The disruption controller updates the status of all budgets.
   void countHealthy();
-  // Budgets keep evicted pods in status.disruptedPods until countHealthy(), as real ones do.
+  // If set, PodDisruptionBudgets list evicted pods in status.disruptedPods until countHealthy()
+  // runs, as they do in a real cluster.
   bool remembers_evictions = false;
 
   // ---- Reading
@@ -131,8 +133,9 @@ class SimulatedCluster final : public statefulgroup::ObjectApi {
   // The API server drops these fields of a group's status, as it would with an older
   // CustomResourceDefinition.
   std::vector<std::string> unknown_status_fields;
-  // If `claims_are_fixed` is not empty, the API server refuses every change to a claim's spec with
-  // this message. It always refuses to change the spec of the claim named `fixed_claim`.
+  // The API server refuses changes to the spec of the claim named `fixed_claim`. If
+  // `claims_are_fixed` is not empty, it refuses them for all claims, with that text as the error
+  // message.
   std::string claims_are_fixed;
   std::string fixed_claim;
   // Called before a write is processed. A test can write here first, as a faster client would.
@@ -198,10 +201,10 @@ class RecordedEvents final : public statefulgroup::EventSink {
 
 statefulgroup::Answer failedWith(base::Code code, const std::string& message);
 
-// A complete spec with the defaults of all other fields, merged with `more`.
+// Returns a complete spec in which all other fields have their defaults, merged with `more`.
 Json groupSpec(int shards, int replicas, const Json& more = Json::object());
-// These build values for `more`. withImage() sets the image and the podUpdatePolicy, and
-// withClaims() adds a claim template named "data".
+// These functions build the `more` argument of groupSpec(). withImage() sets the image and the
+// podUpdatePolicy, and withClaims() adds a claim template named "data".
 Json withImage(const std::string& image, const std::string& policy = "Recreate");
 Json withClaims(Json more = Json::object());
 

@@ -23,9 +23,9 @@ inline bool isTerminatingObject(const Json& object) {
 inline constexpr const char* kNodeIsLost = "nodeIsLost";
 inline constexpr const char* kHasLeft = "hasLeft";
 inline constexpr const char* kReportedRole = "reportedRole";  // the agent's answer to a role probe
-inline constexpr const char* kHasCrashed = "hasCrashed";      // it crashed and has not caught up
-inline constexpr const char* kSteppedDown = "steppedDown";    // no successor has been elected yet
-inline constexpr const char* kOutOfSync = "outOfSync";        // its agent refuses post-restart
+inline constexpr const char* kHasCrashed = "hasCrashed";      // crashed, and has not caught up yet
+inline constexpr const char* kSteppedDown = "steppedDown";    // a former leader without a successor
+inline constexpr const char* kOutOfSync = "outOfSync";        // the post-restart hook fails
 inline constexpr const char* kCutOff = "cutOff";  // no agent of its shard can be reached
 inline bool isOnLostNode(const Json& pod) { return pod.contains(kNodeIsLost); }
 
