@@ -1,5 +1,5 @@
-{{/* Returns "yes" if the scheduler serves the eviction webhook. Its values may be missing after --reuse-values from an
-     older chart. */}}
+{{/* Returns "yes" if the scheduler serves the eviction webhook. The value scheduler.evictionWebhook may be missing
+     after `helm upgrade --reuse-values` from an older chart. */}}
 {{- define "stowage.servesWebhook" -}}
 {{- if and .Values.scheduler.enabled (.Values.scheduler.evictionWebhook).enabled -}}yes{{- end -}}
 {{- end -}}
@@ -8,8 +8,8 @@
 
 {{- define "stowage.webhookPort" -}}{{ default 10250 .Values.scheduler.evictionWebhook.port | int }}{{- end -}}
 
-{{/* With cert-manager the Secret has a different name, because it outlives its Certificate and Helm would refuse to
-     replace it. */}}
+{{/* Returns the name of the webhook's TLS Secret. cert-manager's Secret has its own name, because it remains after its
+     Certificate is deleted, and Helm would refuse to replace it with the chart's Secret. */}}
 {{- define "stowage.webhookSecret" -}}
 {{- $webhook := .Values.scheduler.evictionWebhook -}}
 {{- if $webhook.tlsSecret -}}{{ $webhook.tlsSecret }}
@@ -17,7 +17,8 @@
 {{- end -}}
 {{- end -}}
 
-{{/* Refuses values with which the webhook could never work. The API server would ignore its failures silently. */}}
+{{/* Fails on values with which the webhook could never work. Such a mistake would be easy to miss at run time, because
+     the API server ignores the webhook's failures. */}}
 {{- define "stowage.checkWebhook" -}}
 {{- $scheduler := .Values.scheduler -}}
 {{- $webhook := $scheduler.evictionWebhook -}}

@@ -1,4 +1,4 @@
-{{/* Names and labels. Cluster-scoped names end with the namespace, so that two releases never use the same name. */}}
+{{/* Returns the prefix of this release's object names. */}}
 {{- define "stowage.fullname" -}}
 {{- $name := default .Chart.Name .Values.nameOverride -}}
 {{- if .Values.fullnameOverride -}}{{ .Values.fullnameOverride }}
@@ -7,10 +7,12 @@
 {{- end -}}
 {{- end -}}
 
-{{/* The namespace of all namespaced objects. */}}
+{{/* Returns the namespace in which Stowage is installed. */}}
 {{- define "stowage.namespace" -}}{{ default .Release.Namespace .Values.namespaceOverride }}{{- end -}}
 
-{{/* The next three templates take a dict with `root` (the chart's context) and `program` ("scheduler" or "operator"). */}}
+{{/* The next three templates return names for one of Stowage's programs. Each takes a dict with `root` (the chart's
+     context) and `program` ("scheduler" or "operator"). stowage.clusterName is for cluster-scoped objects. It ends with
+     the namespace, so that releases in different namespaces never use the same name. */}}
 {{- define "stowage.name" -}}{{ include "stowage.fullname" .root }}-{{ .program }}{{- end -}}
 {{- define "stowage.clusterName" -}}{{ include "stowage.name" . }}.{{ include "stowage.namespace" .root }}{{- end -}}
 {{- define "stowage.serviceAccount" -}}
@@ -19,8 +21,11 @@
 {{- else -}}{{ fail (printf "%s.serviceAccount.name is needed when create is false" .program) }}{{- end -}}
 {{- end -}}
 
-{{/* Renders an object's labels. `more` has additional labels, which override all others, except that the selector's
-     labels win if `pods` is true. Each key appears once, because Flux and kustomize refuse duplicates. */}}
+{{/* Renders an object's labels. Takes a dict with `root` and these optional keys:
+     - `program` adds that program's selector labels.
+     - `more` is a dict of additional labels, which override all others.
+     - `pods` is true for a pod template. `more` then cannot override the selector labels.
+     The labels are merged into one map, because Flux and kustomize reject duplicate keys. */}}
 {{- define "stowage.labels" -}}
 {{- $labels := dict "helm.sh/chart" (printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace "+" "_")
     "app.kubernetes.io/version" .root.Chart.AppVersion "app.kubernetes.io/managed-by" .root.Release.Service
@@ -45,8 +50,9 @@ app.kubernetes.io/component: {{ .program }}
 {{- end -}}
 {{- end -}}
 
-{{/* Returns "yes" if the image tag names another version, or if an upgrade to this version would keep the old image.
-     That happens when Helm reuses image.tag or image.digest. */}}
+{{/* Returns "yes" if the image seems to belong to another version of Stowage than this chart. If the tag contains a
+     version, it is compared with the chart's appVersion. Otherwise the result is "yes" if an upgrade changes the
+     version but not the image, which happens when Helm reuses the old image.tag or image.digest. */}}
 {{- define "stowage.imageOfAnotherVersion" -}}
 {{- $image := include "stowage.image" . -}}
 {{- $tagged := regexFind `:v?\d+\.\d+\.\d+[^:/]*$` $image | regexFind `\d+\.\d+\.\d+` -}}
@@ -61,21 +67,23 @@ app.kubernetes.io/component: {{ .program }}
 {{- end -}}
 {{- end -}}
 
-{{/* Returns "yes" if an object of the third-party API `api` should be rendered. Takes a dict with `root`, `api` and
-     `mode`, which is the user's renderMode. */}}
+{{/* Returns "yes" if the chart should render an object that needs a third-party CRD, such as a ServiceMonitor. Takes a
+     dict with `root`, `api` (the object's group/version/kind) and `mode` (the user's renderMode). */}}
 {{- define "stowage.renders" -}}
 {{- if or (eq .mode "alwaysRender") (.root.Capabilities.APIVersions.Has .api) -}}yes
 {{- else if eq .mode "failIfMissing" -}}{{ fail (printf "%s is not installed: install its CustomResourceDefinition, or set renderMode to skipIfMissing" .api) }}
 {{- end -}}
 {{- end -}}
 
-{{/* The schedulerName of this release's first profile. */}}
+{{/* Returns the schedulerName of the scheduler's first profile. */}}
 {{- define "stowage.schedulerName" -}}
 {{- $profile := first (default (list dict) .Values.scheduler.config.profiles) -}}
 {{- default .Values.scheduler.schedulerName $profile.schedulerName -}}
 {{- end -}}
 
-{{/* The scheduler's configuration. The user's fields override the chart's, except for those that _ignored_config.tpl warns about. */}}
+{{/* Renders the scheduler's configuration file by merging scheduler.config over the chart's defaults. The chart
+     overwrites a few of the user's fields, such as the name of the Lease, and _ignored_config.tpl warns about
+     them. */}}
 {{- define "stowage.schedulerConfig" -}}
 {{- with .Values.scheduler.config.leaderElection -}}
 {{- if and (hasKey . "leaderElect") (not .leaderElect) -}}
@@ -90,7 +98,7 @@ app.kubernetes.io/component: {{ .program }}
 {{- $name := dict "schedulerName" .Values.scheduler.schedulerName -}}
 {{- $own := dict "apiVersion" "kubescheduler.config.k8s.io/v1" "kind" "KubeSchedulerConfiguration" "profiles" (list $name) -}}
 {{- $config := deepCopy .Values.scheduler.config -}}
-{{/* A single profile without a name gets scheduler.schedulerName. */}}
+{{/* If there is only one profile, its schedulerName defaults to scheduler.schedulerName. */}}
 {{- if eq (len (default list $config.profiles)) 1 -}}
 {{- $_ := set $config "profiles" (list (merge (first $config.profiles) $name)) -}}
 {{- end -}}
@@ -104,8 +112,8 @@ app.kubernetes.io/component: {{ .program }}
 {{- $lease := dict "leaderElection" (dict "resourceName" (include "stowage.name" (dict "root" . "program" "scheduler"))
     "resourceNamespace" (include "stowage.namespace" .)) -}}
 {{- $merged := mustMergeOverwrite $own $config $lease -}}
-{{/* Adds scheduler.nodePrices to each profile. The prices are a separate value, because Helm can only replace a list
-     such as `profiles` as a whole. */}}
+{{/* Copy scheduler.nodePrices into the arguments of each profile's Packing plugin. The prices are a separate value,
+     because Helm cannot merge lists: to set them inside `profiles`, a user would have to repeat the whole list. */}}
 {{- if .Values.scheduler.nodePrices -}}
 {{- range $profile := $merged.profiles -}}
 {{- $packing := dict "name" "Packing" -}}

@@ -1,4 +1,5 @@
-{{/* Prints a line for each part of scheduler.config that has no effect. Refusing them would break the upgrades of existing releases. */}}
+{{/* Renders a warning for each part of scheduler.config that has no effect. These are not errors, because an error
+     would break the upgrades of existing releases. */}}
 {{- define "stowage.ignoredConfig" -}}
 {{- $scheduler := .Values.scheduler -}}
 {{- $given := $scheduler.config -}}
@@ -24,13 +25,14 @@ WARNING: the nodePrices of a profile in scheduler.config are replaced by schedul
 {{- end }}
 {{- end -}}
 
-{{/* Refuses a new installation while the scheduler from which the configuration was copied still runs. */}}
+{{/* A user may copy scheduler.config from another scheduler. This template fails a new installation if that scheduler
+     is still running, which it detects from the Lease named in the copied configuration. */}}
 {{- define "stowage.checkFormerScheduler" -}}
 {{- $given := default dict .Values.scheduler.config.leaderElection -}}
 {{- $used := (include "stowage.schedulerConfig" . | fromYaml).leaderElection -}}
 {{- $name := default "kube-scheduler" $given.resourceName | toString -}}
-{{- /* A Lease named kube-scheduler is not checked, because that scheduler keeps running and the chart refuses its
-       schedulerName. */ -}}
+{{- /* Skip the Lease named kube-scheduler. The default scheduler is meant to keep running, and it never competes for
+       the same pods, because the chart rejects its schedulerName. */ -}}
 {{- if and .Release.IsInstall (ne $name "kube-scheduler") -}}
 {{- range $namespace := compact (list $given.resourceNamespace) | default (list "kube-system" $used.resourceNamespace) -}}
 {{- $lease := default dict (lookup "coordination.k8s.io/v1" "Lease" $namespace $name).spec -}}

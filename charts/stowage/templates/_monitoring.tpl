@@ -1,6 +1,6 @@
-{{/* Renders the TLS settings for scraping the program `me`, from the user's `tls`. With a CA certificate, Prometheus
-     verifies that the program's certificate names its Service. Without one, it skips verification unless the user sets
-     insecureSkipVerify. */}}
+{{/* Renders the TLS settings with which Prometheus scrapes a program. Takes a dict with `me` (a dict with `root` and
+     `program`) and `tls` (the user's tlsConfig). If the user gives a CA certificate, Prometheus verifies that the
+     program's certificate is valid for its Service name. Otherwise insecureSkipVerify defaults to true. */}}
 {{- define "stowage.monitorTls" -}}
 {{- $name := printf "%s.%s.svc" (include "stowage.name" .me) (include "stowage.namespace" .me.root) -}}
 {{- $tls := default dict .tls -}}
@@ -10,7 +10,8 @@
 {{- mustMergeOverwrite $own $tls | toYaml -}}
 {{- end -}}
 
-{{/* Returns a regular expression for the features that the user has turned off, which must not raise an alert. */}}
+{{/* Returns a regular expression that matches the scheduler features whose permissions the user has turned off. The
+     scheduler reports these features as degraded, but that must not raise an alert. */}}
 {{- define "stowage.waivedFeatures" -}}
 {{- $rbac := .Values.scheduler.rbac -}}
 {{- $waived := list -}}
@@ -20,9 +21,13 @@
 {{- join "|" $waived -}}
 {{- end -}}
 
-{{/* Renders the Prometheus rules of `file` with the user's `changes`, and removes each applied change from that dict.
-     Alerts ignore the features that match `waived`. They link to a runbook only if the base URL `runbooks` is set,
-     because a relative link would not work. */}}
+{{/* Renders Prometheus rule groups. Takes a dict with these keys:
+     - `file` is a parsed rule file.
+     - `changes` has the user's overrides by alert name. Each applied entry is removed, so that the caller can report
+       unknown names.
+     - `waived` is a regular expression for the degraded features that alerts ignore.
+     - `runbooks` is the base URL of the runbooks. If it is empty, alerts get no runbook link, because a relative link
+       would not work. */}}
 {{- define "stowage.rules" -}}
 {{- $groups := list -}}
 {{- range $group := .file.groups -}}

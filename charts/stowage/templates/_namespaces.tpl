@@ -1,10 +1,12 @@
-{{/* These templates select namespaces and pods by the rules of lib/conventions/opt_in.h. */}}
+{{/* These templates decide which namespaces and pods have opted in to a Stowage feature. They follow the same rules as
+     lib/conventions/opt_in.h. */}}
 
-{{/* Turns a list of files/system.yaml into a regular expression in CEL. */}}
+{{/* Converts a list of name patterns from files/system.yaml into a regular expression, quoted for CEL. */}}
 {{- define "stowage.namePattern" -}}'^({{ join "|" . | replace "*" ".*" }})$'{{- end -}}
 
-{{/* Renders a namespaceSelector from a dict with `root`, `label` and `excluded`. A selector cannot match name patterns,
-     so it also selects most system namespaces. */}}
+{{/* Renders a namespaceSelector. Takes a dict with `root`, `label` (the opt-in label) and `excluded` (a list of
+     namespace names). With scheduler.allNamespaces it also selects most system namespaces, because a label selector
+     cannot exclude name patterns such as kube-*. */}}
 {{- define "stowage.namespaceSelector" -}}
 matchExpressions:
 - {key: kubernetes.io/metadata.name, operator: NotIn, values: {{ toJson .excluded }}}
@@ -15,8 +17,9 @@ matchLabels: { {{- .label }}: "true"}
 {{- end }}
 {{- end -}}
 
-{{/* Renders a CEL expression that is true if the pod has opted in. Takes a dict with `root` and `label`. If the pod's
-     namespace has that label, its value always decides. */}}
+{{/* Renders a CEL expression that is true if the pod has opted in. Takes a dict with `root` and `label` (the opt-in
+     label). If the pod's namespace has that label, only the label's value matters. Otherwise scheduler.allNamespaces
+     opts in all pods except system pods. */}}
 {{- define "stowage.optsIn" -}}
 {{- $system := .root.Files.Get "files/system.yaml" | fromYaml -}}
 namespaceObject.metadata.?labels[?'{{ .label }}'].orValue('') == 'true'

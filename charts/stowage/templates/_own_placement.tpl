@@ -12,8 +12,8 @@ topologySpreadConstraints:
   matchLabelKeys: [pod-template-hash]
   labelSelector:
     matchLabels: {{- include "stowage.selector" . | nindent 6 }}
-{{- /* Spreading over nodes is required, because the default affinity would outweigh a mere preference. Unlike
-       anti-affinity, this constraint still works if only one node is usable. */}}
+{{- /* By default, spreading over nodes is a hard constraint, because the pod affinity below would outweigh a soft one.
+       Unlike required anti-affinity, it still lets all replicas run if only one node is usable. */}}
 - maxSkew: 1
   topologyKey: kubernetes.io/hostname
   whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (empty $v.affinity) }}
@@ -25,9 +25,10 @@ topologySpreadConstraints:
 {{- if $v.affinity }}
 affinity: {{- toYaml $v.affinity | nindent 2 }}
 {{- else if not $v.topologySpreadConstraints }}
-{{- /* The rebalancer cannot move Stowage's own pods, so they prefer nodes that cannot be removed anyway. An affinity
-       also attracts the pods that it selects, so the weights are far below the 100 with which system pods such as
-       CoreDNS usually avoid each other. */}}
+{{- /* Stowage's rebalancer empties nodes by moving their pods, but cannot move Stowage's own pods. So these prefer the
+       nodes of system pods, which cannot be removed anyway. Pod affinity is symmetric, so it also attracts system pods
+       to Stowage's nodes. The weights are therefore far below 100, the usual weight of the anti-affinity between system
+       pods such as CoreDNS. */}}
 affinity:
   nodeAffinity:
     requiredDuringSchedulingIgnoredDuringExecution:

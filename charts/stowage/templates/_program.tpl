@@ -1,5 +1,6 @@
-{{/* Renders the Deployment, the Service and the other objects of one program. Takes a dict with `root`, `program` and
-     `args`. The default scheduler places the pods, so that Stowage never has to schedule itself. */}}
+{{/* Renders the Deployment, Service, ServiceAccount and PodDisruptionBudget of the scheduler or the operator. Takes a
+     dict with `root` (the chart's context), `program` ("scheduler" or "operator") and `args` (the container's
+     arguments). The pods use the default scheduler, so that Stowage never has to schedule itself. */}}
 {{- define "stowage.program" -}}
 {{- $root := .root -}}
 {{- $v := index .root.Values .program -}}
@@ -18,8 +19,9 @@ metadata:
   namespace: {{ include "stowage.namespace" $root | quote }}
   labels: {{- include "stowage.labels" . | nindent 4 }}
   {{- $own := deepCopy (default dict $root.Values.commonAnnotations) }}
-  {{- /* `kubectl stowage check` reads this annotation to suggest a longer list. While routing is off, no other object
-         records the excluded namespaces. */}}
+  {{- /* Record the namespaces that the user excludes from routing (routing.yaml). `kubectl stowage check` reads them,
+         so that it keeps them when it suggests more exclusions. The annotation is on the Deployment, because the
+         routing policy does not exist while routing is off. */}}
   {{- with and (eq .program "scheduler") $root.Values.scheduler.routing.excludedNamespaces }}
   {{- $_ := set $own "stowage.dev/excluded-namespaces" (join "," .) }}
   {{- end }}
@@ -32,10 +34,11 @@ spec:
   selector:
     matchLabels: {{- include "stowage.selector" . | nindent 6 }}
   {{- $strategy := $v.strategy }}
-  {{- /* Two pods cannot share a host port, so without a spare node an old pod must stop before a new one can start. */}}
+  {{- /* With hostNetwork, two replicas cannot run on the same node, because they use the same port. A rollout with
+         maxUnavailable 0 would hang without a spare node, so stop an old pod before starting a new one. */}}
   {{- if and ($v.extraPodSpec).hostNetwork (has (toString (($strategy).rollingUpdate).maxUnavailable) (list "0" "0%")) }}
   {{- $strategy = set (deepCopy $strategy) "rollingUpdate" (dict "maxSurge" 0 "maxUnavailable" 1) }}
-  {{- /* With one replica and that strategy, `helm --wait` of version 3 would wait for no pod at all. */}}
+  {{- /* With one replica and maxUnavailable 1, `--wait` in Helm 3 would return before any pod is ready. */}}
   {{- if eq (int $v.replicaCount) 1 }}
   {{- $strategy = dict "type" "Recreate" }}
   {{- end }}
@@ -49,7 +52,8 @@ spec:
         {{- include "stowage.labels" (dict "root" $root "program" .program "more" $v.podLabels "pods" true) | nindent 8 }}
       {{- $annotations := dict }}
       {{- if eq .program "scheduler" }}
-      {{/* A checksum of the settings that need a restart. The scheduler reads all other changes while it runs. */}}
+      {{/* The checksum restarts the pods when a setting changes that the scheduler reads only at startup. The scheduler
+           reloads all other settings while it runs. */}}
       {{- $started := pick (include "stowage.schedulerConfig" $root | fromYaml) "leaderElection" "clientConnection" }}
       {{- $_ := list $started (omit $v.rbac "rebalancing" "startFirst" "hotNodes") | toJson | sha256sum | set $annotations "stowage.dev/config-checksum" }}
       {{- end }}
@@ -58,8 +62,8 @@ spec:
     spec:
       schedulerName: default-scheduler
       serviceAccountName: {{ include "stowage.serviceAccount" . | quote }}
-      {{/* The pod uses a projected token instead, because the API server extends an automatically mounted token to a
-           year. */}}
+      {{/* The pod mounts a projected token that expires after an hour. The API server would extend the lifetime of an
+           automatically mounted token to a year. */}}
       automountServiceAccountToken: false
       {{- with $root.Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
@@ -107,7 +111,8 @@ spec:
         - {name: https, containerPort: {{ $v.port }}, protocol: TCP}
         {{- if $servesWebhook }}
         - {name: webhook, containerPort: {{ include "stowage.webhookPort" $root }}, protocol: TCP}
-        # A stopping replica keeps answering until it has left the Service, because an unanswered eviction is allowed.
+        # Keep serving the webhook until the pod is removed from the Service's endpoints. If a call to the webhook
+        # fails, the API server allows the eviction.
         lifecycle:
           preStop:
             sleep: {seconds: {{ min 5 (div $root.Values.terminationGracePeriodSeconds 2) }}}
@@ -162,7 +167,7 @@ spec:
       - name: webhook-tls
         secret:
           secretName: {{ include "stowage.webhookSecret" $root | quote }}
-          # A missing certificate must not stop scheduling.
+          # The scheduler must start even if the webhook's certificate is missing.
           optional: true
       {{- end }}
       {{- with $v.extraVolumes }}{{ toYaml . | nindent 6 }}{{ end }}
@@ -214,7 +219,7 @@ spec:
 {{- end }}
 {{- end -}}
 
-{{/* extraPodSpec must not override fields that the chart sets, or leaves out on purpose. */}}
+{{/* Fails if extraPodSpec contains a field that the chart manages, whether or not the chart renders that field. */}}
 {{- define "stowage.checkPodSpec" -}}
 {{- range $key, $_ := (index .root.Values .program).extraPodSpec -}}
 {{- if has $key (list "schedulerName" "serviceAccountName" "automountServiceAccountToken" "imagePullSecrets" "priorityClassName"
@@ -225,8 +230,9 @@ spec:
 {{- end -}}
 {{- end -}}
 
-{{/* Renders a role and binds it to the program's service account. Takes a dict with `root`, `program`, `name` and
-     `rules` as YAML text. With `namespace` the result is a Role, and otherwise a ClusterRole. */}}
+{{/* Renders a role and binds it to the program's service account. Takes a dict with `root`, `program`, `name`, `rules`
+     (YAML text) and an optional `namespace`. It renders a Role if `namespace` is set, and a ClusterRole
+     otherwise. */}}
 {{- define "stowage.role" -}}
 {{- $place := default "" .namespace -}}
 {{- $kind := ternary "Role" "ClusterRole" (ne $place "") -}}
@@ -259,7 +265,8 @@ subjects:
   namespace: {{ include "stowage.namespace" .root | quote }}
 {{- end -}}
 
-{{/* The rules for leader election. RBAC can limit get and update to one Lease, but cannot limit create. */}}
+{{/* Renders the RBAC rules for leader election. Only get and update are restricted to the program's own Lease, because
+     resourceNames cannot restrict create. */}}
 {{- define "stowage.leaseRules" -}}
 - apiGroups: [coordination.k8s.io]
   resources: [leases]

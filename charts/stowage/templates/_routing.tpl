@@ -1,14 +1,17 @@
-{{/* Describes the routing policy in the format of the scheduler's setting rebalancing.routing. */}}
+{{/* Routing assigns new pods to Stowage's scheduler through an admission policy (routing.yaml). This template renders
+     the policy's schedulerName and excluded namespaces, in the format of the scheduler's setting
+     rebalancing.routing. */}}
 {{- define "stowage.routing" -}}
 {{- $excluded := concat (list "kube-system" (include "stowage.namespace" .)) (default list .Values.scheduler.routing.excludedNamespaces) -}}
 {{- toYaml (dict "schedulerName" (include "stowage.schedulerName" .) "excludedNamespaces" (uniq $excluded)) -}}
 {{- end -}}
 
-{{/* The names of a cluster's default scheduler, as JSON. GKE's profile optimize-utilization gives pods the second one. */}}
+{{/* Returns the names of the default scheduler as a JSON list. On GKE, pods get the second name if the cluster uses the
+     autoscaling profile optimize-utilization. */}}
 {{- define "stowage.defaultSchedulers" -}}["default-scheduler", "gke.io/optimize-utilization-scheduler"]{{- end -}}
 
-{{/* Returns the apiVersion of MutatingAdmissionPolicy. Without a cluster, Helm knows no kinds, so the Kubernetes
-     version decides. */}}
+{{/* Returns the apiVersion of MutatingAdmissionPolicy. When Helm renders without a cluster, it cannot discover which
+     kinds are served, so the result then depends on the Kubernetes version. */}}
 {{- define "stowage.policyApi" -}}
 {{- $group := "admissionregistration.k8s.io" -}}
 {{- $served := .Capabilities.APIVersions -}}

@@ -1,4 +1,5 @@
-{{/* The permissions of each program. scripts/chart_roles.py writes the manifests of the integration tests from them. */}}
+{{/* These templates render the RBAC rules of the scheduler and the operator. scripts/chart_roles.py generates the RBAC
+     manifests of the integration tests from them. */}}
 {{- define "stowage.schedulerRules" }}
 {{- $rbac := .root.Values.scheduler.rbac }}
 {{- $config := ternary .root.Values.scheduler.config dict (empty .root.Values.scheduler.existingConfigMap) }}
@@ -28,16 +29,16 @@
   verbs: [list, watch]
 {{- end }}
 {{- if has $mode (list "DryRun" "Enabled") }}
-# The rebalancer's plans consider the memory that pods really use.
+# The rebalancer consolidates pods onto fewer nodes. Its plans consider their actual memory usage.
 - apiGroups: [metrics.k8s.io]
   resources: [pods]
   verbs: [list]
-# Plans respect the minimum sizes of Cluster Autoscaler's node groups.
+# The rebalancer respects the minimum sizes of Cluster Autoscaler's node groups.
 - apiGroups: [""]
   resources: [configmaps]
   resourceNames: [cluster-autoscaler-status]
   verbs: [get]
-# The rebalancer reads how many pods a workload wants, and from which template it would create the next one.
+# The rebalancer reads the desired number of pods and the pod template of each workload.
 - apiGroups: [apps]
   resources: [deployments, replicasets, statefulsets]
   verbs: [list, watch]
@@ -52,14 +53,15 @@
   verbs: [list, watch]
 {{- end }}
 {{- if eq $mode "Enabled" }}
-# The rebalancer moves pods.
+# The rebalancer moves a pod by evicting it.
 - apiGroups: [""]
   resources: [pods/eviction]
   verbs: [create]
 {{- end }}
 {{- if include "stowage.releasesPods" .root }}
-# startFirst releases a pod from its ReplicaSet by a patch, which release_policy.yaml restricts. It first checks which
-# selectors would stop matching the pod.
+# The feature startFirst starts a replacement before a pod is evicted. To do so, it "releases" the pod from its
+# ReplicaSet with a patch, which release_policy.yaml restricts. It first checks which selectors would stop matching the
+# pod.
 - apiGroups: [""]
   resources: [pods]
   verbs: [patch]
@@ -72,7 +74,7 @@
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [list, watch]
-# A surge pod must not make an autoscaler add replicas, or use quota that another workload needs.
+# The replacement pod must not make an autoscaler add replicas, or use quota that another workload needs.
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers]
   verbs: [list, watch]
@@ -89,7 +91,7 @@
   resources: [pods/eviction]
   resourceNames: [stowage-webhook-self-test]
   verbs: [create]
-# The webhook holds an eviction for longer while Karpenter removes the node voluntarily.
+# The webhook delays an eviction for longer while Karpenter is voluntarily disrupting the pod's node.
 - apiGroups: [karpenter.sh]
   resources: [nodeclaims]
   verbs: [list, watch]
@@ -120,7 +122,8 @@
 - apiGroups: [scheduling.volcano.sh]
   resources: [podgroups]
   verbs: [patch]
-# Quotas show whether a gang's remaining pods will be admitted, and Jobs show which pods will never be created.
+# The scheduler reads quotas to predict whether a gang's remaining pods will be admitted. It reads Jobs to learn which
+# pods will never be created.
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list, watch]
@@ -145,7 +148,8 @@
   verbs: [patch, update]
 {{- end }}
 {{- if ne $rbac.defaultSpreading "off" }}
-# Services show which pods are replicas, and pod templates show how much capacity a stopped pod needs.
+# The scheduler reads Services and workloads to keep replicas apart. It also reads pod templates to reserve capacity for
+# a stopped pod that can run on only one node.
 - apiGroups: [""]
   resources: [services, replicationcontrollers]
   verbs: [list, watch]
@@ -156,15 +160,16 @@
 {{ include "stowage.reviewRules" . }}
 {{- end }}
 
-{{/* Returns the rebalancer mode for which the scheduler gets permissions. */}}
+{{/* Returns the rebalancer mode, such as "DryRun" or "Enabled", whose permissions the chart grants to the
+     scheduler. */}}
 {{- define "stowage.rebalancerRights" -}}
 {{- $scheduler := .Values.scheduler -}}
 {{- $config := ternary $scheduler.config dict (empty $scheduler.existingConfigMap) -}}
 {{- get (dict "on" "Enabled" "auto" ($config.rebalancing).mode) $scheduler.rbac.rebalancing | toString -}}
 {{- end -}}
 
-{{/* Returns "yes" if the scheduler gets the permissions for startFirst. It keeps them with `enabled: false`, so that it
-     can return released pods to their ReplicaSets. */}}
+{{/* Returns "yes" if the scheduler gets the permissions for startFirst. They are granted even if startFirst.enabled is
+     false, so that the scheduler can still return released pods to their ReplicaSets. */}}
 {{- define "stowage.releasesPods" -}}
 {{- $scheduler := .Values.scheduler -}}
 {{- $config := ternary $scheduler.config dict (empty $scheduler.existingConfigMap) -}}
@@ -175,8 +180,8 @@
 {{- end -}}
 
 {{- define "stowage.historyRules" }}
-# This ConfigMap stores the rebalancer's history. The scheduler creates it by a server-side apply, which RBAC can limit
-# to a name.
+# This ConfigMap stores the rebalancer's history. The scheduler creates it with server-side apply, because resourceNames
+# can restrict that request, unlike a plain create.
 - apiGroups: [""]
   resources: [configmaps]
   resourceNames: [{{ include "stowage.name" . }}-rebalancer]
@@ -190,7 +195,7 @@
 - apiGroups: [stowage.dev]
   resources: [statefulgroups/status]
   verbs: [update]
-# Needed for owner references with blockOwnerDeletion.
+# The operator needs this to set owner references with blockOwnerDeletion.
 - apiGroups: [stowage.dev]
   resources: [statefulgroups/finalizers]
   verbs: [update]
@@ -209,11 +214,11 @@
 - apiGroups: [apps]
   resources: [controllerrevisions]
   verbs: [get, list, watch, create, patch, delete]
-# Finds the owner of a claim that no pod uses.
+# The operator checks whether an unused PersistentVolumeClaim belongs to a StatefulSet.
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get]
-# Finds out whether the quotas would admit a member's next pod.
+# Before it evicts a pod, the operator checks that the quotas would admit its replacement.
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list]
@@ -226,11 +231,11 @@
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get, list, watch]
-# Finds out whether a volume is lost (recovery.volumeLoss Replace).
+# The operator checks whether a volume is lost, for groups whose recovery.volumeLoss is Replace.
 - apiGroups: [""]
   resources: [persistentvolumes]
   verbs: [get]
-# Finds out whether the claim of a new template can be bound before a pod uses it.
+# The operator checks whether a claim from a new claim template can be bound before its pod exists.
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]
@@ -238,7 +243,8 @@
 {{- end }}
 
 {{- define "stowage.hookRules" }}
-# Requests tokens of its own account for agents (docs/reference/hooks.md).
+# The operator requests tokens for its own service account, to authenticate to the hook agents in a group's pods
+# (docs/reference/hooks.md).
 - apiGroups: [""]
   resources: [serviceaccounts/token]
   resourceNames: [{{ include "stowage.serviceAccount" . }}]

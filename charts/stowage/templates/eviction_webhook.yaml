@@ -6,12 +6,13 @@
 {{- $namespace := include "stowage.namespace" . }}
 {{- $host := printf "%s.%s.svc" $name $namespace }}
 {{- $configuration := printf "%s-evictions" (include "stowage.clusterName" $me) }}
-{{- /* With cert-manager the configuration has a different name. cert-manager owns its caBundle, so Helm 4 would report
-       a conflict if the chart later wrote that field. */}}
+{{- /* With cert-manager, the ValidatingWebhookConfiguration has a different name. cert-manager becomes the field
+       manager of its caBundle, so Helm 4 would report a conflict if the chart later wrote that field in the same
+       object. */}}
 {{- $ofCertManager := printf "%s-cert-manager" $configuration }}
 {{- $bundle := $webhook.caBundle }}
 {{- $days := 3650 }}
-# Unlike the Service for metrics, this one has only ready replicas.
+# Unlike the Service for metrics, this Service sends traffic only to ready replicas.
 apiVersion: v1
 kind: Service
 metadata:
@@ -21,8 +22,8 @@ metadata:
 spec:
   selector:
     {{- include "stowage.selector" $me | nindent 4 }}
-    {{- /* This extra label matches the same pods. It is needed because AKS Automatic refuses two Services with the same
-           selector. */}}
+    {{- /* AKS Automatic rejects two Services with the same selector, so add a label that all these pods have
+           anyway. */}}
     {{- $podLabels := include "stowage.labels" (dict "root" . "program" "scheduler" "more" .Values.scheduler.podLabels "pods" true) | fromYaml }}
     {{- pick $podLabels "app.kubernetes.io/part-of" | toYaml | nindent 4 }}
   ports:
@@ -56,7 +57,8 @@ spec:
 {{- $ca := genCA (printf "%s-ca" $name) $days }}
 {{- $pair := genSignedCert $name nil (list $host) $days $ca }}
 {{- $data = dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $pair.Cert) "tls.key" (b64enc $pair.Key) }}
-{{- /* Replicas serve the former certificate until the kubelet updates their volume, so its CA is trusted until the next upgrade. */}}
+{{- /* Replicas keep serving the previous certificate until the kubelet updates their Secret volume. So keep the
+       previous CA in the bundle until the next upgrade. */}}
 {{- range $former := list $configuration $ofCertManager }}
 {{- range (lookup "admissionregistration.k8s.io/v1" "ValidatingWebhookConfiguration" "" $former).webhooks }}
 {{- $bundle = default "" .clientConfig.caBundle | b64dec }}
@@ -81,7 +83,7 @@ metadata:
   name: {{ ternary $ofCertManager $configuration (not (empty $webhook.certManager)) | quote }}
   labels: {{- include "stowage.labels" $me | nindent 4 }}
   annotations:
-    # Without this, AKS edits the namespaceSelector, and the next server-side apply fails with a conflict.
+    # Without this annotation, AKS edits the namespaceSelector, and the next server-side apply fails with a conflict.
     admissions.enforcer/disabled: "true"
     {{- if $webhook.certManager }}
     cert-manager.io/inject-ca-from: {{ printf "%s/%s" $namespace $name | quote }}

@@ -10,7 +10,7 @@ metadata:
   name: {{ include "stowage.name" $me }}-{{ $what }}.{{ include "stowage.namespace" $ }}
   labels: {{- include "stowage.labels" $me | nindent 4 }}
 spec:
-  # Takes precedence over the FlowSchema service-accounts (9000), which matches all other accounts.
+  # Both values take precedence over the built-in FlowSchema service-accounts (9000), which would otherwise match.
   matchingPrecedence: {{ ternary 200 1000 (eq $what "leases") }}
   distinguisherMethod: {type: ByUser}
   priorityLevelConfiguration:

@@ -1,5 +1,5 @@
 {{- $api := "monitoring.coreos.com/v1" }}
-{{/* Leaves out the alerts of a program that is not installed: they would always fire. */}}
+{{/* Omit the alerts and dashboards of a program that is not installed, because its alerts would always fire. */}}
 {{- $shown := list "common" }}
 {{- range list "scheduler" "operator" }}{{ if (index $.Values .).enabled }}{{ $shown = append $shown . }}{{ end }}{{ end }}
 {{- if .Values.metrics.podMonitor.enabled }}
@@ -30,7 +30,7 @@ spec:
     path: {{ . }}
     interval: {{ $monitor.interval }}
     {{- if eq $program "operator" }}
-    # Keeps the namespace label of a StatefulGroup's metrics, which Prometheus would otherwise overwrite.
+    # Keep the namespace label of a StatefulGroup's metrics, which Prometheus would otherwise overwrite.
     honorLabels: true
     {{- end }}
     {{- with $monitor.authorization }}
@@ -40,8 +40,8 @@ spec:
     {{- end }}
     tlsConfig: {{- include "stowage.monitorTls" (dict "me" $me "tls" $monitor.tlsConfig) | nindent 6 }}
     relabelings:
-    # Alerts and dashboards select this job. /metrics/slis gets a separate job, because alerts count `up` by job, and
-    # two targets must not have the same labels.
+    # Alerts and dashboards select metrics by this job label. /metrics/slis gets a different job label, because alerts
+    # count the `up` series of each job, and because two targets must not have identical labels.
     - {action: replace, targetLabel: job, replacement: stowage-{{ $program }}{{ if ne . "/metrics" }}-slis{{ end }}}
     {{- with $monitor.relabelings }}{{ toYaml . | nindent 4 }}{{ end }}
     {{- with $monitor.metricRelabelings }}
@@ -57,7 +57,8 @@ spec:
 {{- $changes := deepCopy $rule.alerts }}
 {{- range $path, $_ := .Files.Glob "files/rules/*.yaml" }}
 {{- $of := base $path | trimSuffix ".yaml" }}
-{{/* Applies metrics.prometheusRule.alerts to all files, whichever programs are installed. */}}
+{{/* Process every file, even for a program that is not installed, so that the check below rejects only unknown alert
+     names. */}}
 {{- $rules := include "stowage.rules" (dict "file" ($.Files.Get $path | fromYaml) "changes" $changes "runbooks" $rule.runbooks
     "waived" (include "stowage.waivedFeatures" $)) }}
 {{- if has $of $shown }}
@@ -83,7 +84,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  # Several releases may put their dashboards into one namespace.
+  # In a shared dashboard namespace, the name ends with the release's namespace, so that releases do not collide.
   name: {{ include "stowage.fullname" $ }}-dashboard-{{ $of }}{{ with $.Values.metrics.dashboards.namespace }}.{{ include "stowage.namespace" $ }}{{ end }}
   namespace: {{ default (include "stowage.namespace" $) $.Values.metrics.dashboards.namespace | quote }}
   labels:

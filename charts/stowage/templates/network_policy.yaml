@@ -35,7 +35,7 @@ spec:
 {{- if .Values.tests.enabled }}
 {{- $me := dict "root" . "program" "test" }}
 ---
-# The pod of helm test connects to both programs.
+# The `helm test` pod needs egress to connect to the scheduler and the operator.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

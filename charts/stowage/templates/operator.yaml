@@ -11,7 +11,8 @@
 {{- if and .Values.scheduler.enabled (first $accounts).create (last $accounts).create (last $accounts).name (eq (first $accounts).name (last $accounts).name) }}
 {{- fail "operator.serviceAccount.name and scheduler.serviceAccount.name must differ: the two need different permissions" }}
 {{- end }}
-{{/* This scheduler places the members whose pod template has no schedulerName. It must exist in the cluster. */}}
+{{/* The operator assigns this scheduler to a StatefulGroup's pods if their template has no schedulerName. So use
+     Stowage's scheduler only if this release installs it. */}}
 {{- $scheduler := ternary (include "stowage.schedulerName" .) "default-scheduler" .Values.scheduler.enabled }}
 {{- $args = append $args (printf "--scheduler-name=%s" (default $scheduler .Values.operator.schedulerName)) }}
 {{- $args = append $args (printf "--agent-image=%s" (include "stowage.image" .)) }}

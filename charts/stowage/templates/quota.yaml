@@ -1,6 +1,6 @@
 {{- $class := .Values.priorityClassName }}
 {{- if and .Values.resourceQuota.enabled (hasPrefix "system-" $class) (ne (include "stowage.namespace" .) "kube-system") }}
-# Some clusters (GKE) accept pods of a system- priority class only in namespaces with such a quota.
+# Some clusters, such as GKE, admit pods with a system-* PriorityClass only if their namespace has a quota for it.
 apiVersion: v1
 kind: ResourceQuota
 metadata:

@@ -2,8 +2,9 @@
 {{- $me := dict "root" . "program" "scheduler" }}
 {{- $name := printf "%s-releases" (include "stowage.clusterName" $me) }}
 {{- $cost := "controller.kubernetes.io/pod-deletion-cost" }}
-# RBAC cannot limit a patch to certain fields. This policy only lets the scheduler release a pod from its ReplicaSet,
-# return it (lib/snapshot/released_pods.cc), and record attempts to evict it.
+# The scheduler "releases" a pod by detaching it from its ReplicaSet, which then starts a replacement while the pod
+# still runs (lib/snapshot/released_pods.cc). RBAC cannot limit a patch to certain fields, so this policy does. It only
+# lets the scheduler release a pod, return it to its ReplicaSet, and record attempts to evict it.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -20,8 +21,8 @@ spec:
     expression: request.userInfo.username == {{ printf "system:serviceaccount:%s:%s" (include "stowage.namespace" .) (include "stowage.serviceAccount" $me) | toJson }}
   variables:
   - {name: releases, expression: "'stowage.dev/released' in object.metadata.?annotations.orValue({})"}
-  # Releasing and returning a pod switch between the same two states, so the rules below check both directions. For any
-  # other patch, the two states must be the same.
+  # `owned` is the pod's metadata while it belongs to its ReplicaSet, and `released` is its metadata while it is
+  # released. So the same rules check both a release and a return. For any other patch, the two must be equal.
   - {name: owned, expression: "variables.releases ? oldObject.metadata : object.metadata"}
   - {name: released, expression: "variables.releases ? object.metadata : oldObject.metadata"}
   {{- range $state := list "owned" "released" }}
@@ -50,8 +51,8 @@ spec:
   - name: optedIn
     expression: >-
       {{- include "stowage.optsIn" (dict "root" . "label" "stowage.dev/rebalance") | nindent 6 }}
-      {{- /* The webhook also holds the evictions of system pods, because a drain evicts them anyway
-             (MoveRules::isSelectedForHolds). */}}
+      {{- /* Accept system pods here too. The eviction webhook also delays their evictions, because a drain would evict
+             them anyway (MoveRules::isSelectedForHolds). */}}
       {{- if and .Values.scheduler.allNamespaces (include "stowage.servesWebhook" .) }} || (
       !namespaceObject.metadata.?labels[?'stowage.dev/rebalance'].hasValue() &&
       !(namespaceObject.metadata.name in {{ list "kube-system" "kube-node-lease" (include "stowage.namespace" .) | toJson }}))

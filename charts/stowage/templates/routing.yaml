@@ -1,8 +1,8 @@
 {{- if and .Values.scheduler.enabled .Values.scheduler.routing.enabled }}
 {{- $me := dict "root" . "program" "scheduler" }}
 {{- $routing := include "stowage.routing" . | fromYaml }}
-{{- /* The scheduler places a pod that is marked with this value, even if its profile has since been renamed
-       (lib/conventions/scheduler_names.h). */}}
+{{- /* The policy writes this value into the annotation stowage.dev/routed-to. The scheduler recognizes its pods by that
+       annotation, even if its profile has since been renamed (lib/conventions/scheduler_names.h). */}}
 {{- $routedTo := printf "%s/%s/%s" (include "stowage.namespace" .) (include "stowage.name" $me) $routing.schedulerName }}
 {{- $api := include "stowage.policyApi" . }}
 apiVersion: {{ $api }}
@@ -19,9 +19,9 @@ metadata:
 spec:
   failurePolicy: Ignore
   reinvocationPolicy: Never
-  # The parameters are the scheduler's pods, which the API server watches anyway. Deployments would not work: after the
-  # first uninstall, the API server's cache of them would be stale until it restarts
-  # (https://github.com/kubernetes/kubernetes/issues/130887).
+  # The policy routes pods only while a scheduler replica is ready, so its parameters are the scheduler's pods. The API
+  # server watches pods anyway. Deployments would not work as parameters: after the first uninstall, the API server's
+  # cache of them would be stale until it restarts (https://github.com/kubernetes/kubernetes/issues/130887).
   paramKind: {apiVersion: v1, kind: Pod}
   matchConstraints:
     matchPolicy: Equivalent
@@ -44,8 +44,9 @@ spec:
     expression: object.spec.?nodeName.orValue('') == ''
   - name: no-daemon
     expression: "!object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')"
-  # HAMi's webhook runs later, and gives a pod to HAMi's scheduler only if the pod still names the default scheduler.
-  # The names are the defaults of HAMi's chart.
+  # Skip pods that request shared GPUs from the HAMi project. HAMi's webhook runs after this policy, and assigns a pod
+  # to HAMi's scheduler only if the pod still names the default scheduler. The resource names are the defaults of HAMi's
+  # chart.
   - name: no-hami-resources
     expression: >-
       ![object.spec.containers, object.spec.?initContainers.orValue([])].exists(containers, containers.exists(c,
@@ -55,7 +56,8 @@ spec:
   - name: few-device-claims
     expression: size(object.spec.?resourceClaims.orValue([])) <= 256
   {{- else }}
-  # A request such as nvidia.com/gpu does not show whether a DeviceClass serves it, so such pods are routed (docs/guides/devices.md).
+  # Pods that request an extended resource such as nvidia.com/gpu are still routed, because the policy cannot tell
+  # whether a DeviceClass provides that resource (docs/guides/devices.md).
   - name: no-device-claims
     expression: >-
       size(object.spec.?resourceClaims.orValue([])) == 0 &&
@@ -66,7 +68,8 @@ spec:
   {{- $ofPodGroups := list "scheduling.x-k8s.io/pod-group" "scheduling.k8s.io/group-name" "scheduling.volcano.sh/group-name" }}
   {{- $unknown := list "gang.scheduling.koordinator.sh/name" "yunikorn.apache.org/task-group-name" "pod-group-name"
       "pod-group.scheduling.sigs.k8s.io" "pod-group.scheduling.sigs.k8s.io/name" }}
-  # The keys are those of lib/scheduling/cache/gangs/membership.cc.
+  # Skip pods that belong to a gang in a format that Stowage cannot read. The label and annotation keys are the same as
+  # in lib/scheduling/cache/gangs/membership.cc.
   - name: no-unknown-gang
     expression: >-
       !{{ include "stowage.hasMark" $unknown }} || has(object.spec.schedulingGroup) ||
@@ -82,8 +85,8 @@ spec:
   - name: no-scheduling-group
     expression: "!has(object.spec.schedulingGroup) && !has(object.spec.workloadRef)"
   {{- end }}
-  # These variables measure a pod against the limits in lib/scheduling/state/unsupported.cc. The mutation checks them,
-  # because match conditions cannot use variables.
+  # These variables check that the pod is within the scheduler's size limits (lib/scheduling/state/unsupported.cc). The
+  # mutation evaluates the result, because match conditions cannot use variables.
   variables:
   {{- range $field, $term := dict "nodeAffinity" "preference" "podAffinity" "podAffinityTerm" "podAntiAffinity" "podAffinityTerm" }}
   - name: {{ $field }}Terms
@@ -99,7 +102,8 @@ spec:
     expression: >-
       variables.nodeAffinityTerms + variables.peerRules.map(r, has(r.labelSelector), r.labelSelector) +
       variables.peerRules.map(r, has(r.namespaceSelector), r.namespaceSelector)
-  # A label key counts twice: after admission the API server also adds it to the selector.
+  # Each entry of matchLabelKeys and mismatchLabelKeys counts twice, because the API server also adds it to the selector
+  # after admission.
   - name: entries
     expression: >-
       variables.selectors.map(s, size(s.?matchLabels.orValue({})) + size(s.?matchFields.orValue([])) +
@@ -112,7 +116,7 @@ spec:
       size(variables.podAffinityTerms) <= 128 && size(variables.podAntiAffinityTerms) <= 128 && size(variables.constraints) <= 128 &&
       variables.nodeAffinityTerms.map(t, size(t.?matchExpressions.orValue([])) + size(t.?matchFields.orValue([]))).sum() <= 1000 &&
       variables.entries <= 10000
-  # The opt-in is a variable too, because match conditions cannot read the namespace.
+  # The opt-in check is also a variable, because match conditions cannot read namespaceObject.
   - name: optedIn
     expression: >-
       {{- include "stowage.optsIn" (dict "root" . "label" "stowage.dev/schedule") | nindent 6 }}

@@ -20,11 +20,11 @@ rules:
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get, list, watch]
-# Finds out whether a volume is lost (recovery.volumeLoss Replace).
+# The operator checks whether a volume is lost, for groups whose recovery.volumeLoss is Replace.
 - apiGroups: [""]
   resources: [persistentvolumes]
   verbs: [get]
-# Finds out whether the claim of a new template can be bound before a pod uses it.
+# The operator checks whether a claim from a new claim template can be bound before its pod exists.
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]
@@ -40,7 +40,7 @@ rules:
 - apiGroups: [stowage.dev]
   resources: [statefulgroups/status]
   verbs: [update]
-# Needed for owner references with blockOwnerDeletion.
+# The operator needs this to set owner references with blockOwnerDeletion.
 - apiGroups: [stowage.dev]
   resources: [statefulgroups/finalizers]
   verbs: [update]
@@ -59,11 +59,11 @@ rules:
 - apiGroups: [apps]
   resources: [controllerrevisions]
   verbs: [get, list, watch, create, patch, delete]
-# Finds the owner of a claim that no pod uses.
+# The operator checks whether an unused PersistentVolumeClaim belongs to a StatefulSet.
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get]
-# Finds out whether the quotas would admit a member's next pod.
+# Before it evicts a pod, the operator checks that the quotas would admit its replacement.
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list]
@@ -137,7 +137,8 @@ metadata:
   name: stowage-operator-hooks
   namespace: stowage-system
 rules:
-# Requests tokens of its own account for agents (docs/reference/hooks.md).
+# The operator requests tokens for its own service account, to authenticate to the hook agents in a group's pods
+# (docs/reference/hooks.md).
 - apiGroups: [""]
   resources: [serviceaccounts/token]
   resourceNames: [stowage-operator]

@@ -56,7 +56,8 @@ rules:
 - apiGroups: [scheduling.volcano.sh]
   resources: [podgroups]
   verbs: [patch]
-# Quotas show whether a gang's remaining pods will be admitted, and Jobs show which pods will never be created.
+# The scheduler reads quotas to predict whether a gang's remaining pods will be admitted. It reads Jobs to learn which
+# pods will never be created.
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list, watch]
@@ -75,7 +76,8 @@ rules:
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims/status, resourceclaims/binding]
   verbs: [patch, update]
-# Services show which pods are replicas, and pod templates show how much capacity a stopped pod needs.
+# The scheduler reads Services and workloads to keep replicas apart. It also reads pod templates to reserve capacity for
+# a stopped pod that can run on only one node.
 - apiGroups: [""]
   resources: [services, replicationcontrollers]
   verbs: [list, watch]

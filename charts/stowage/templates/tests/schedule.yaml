@@ -7,8 +7,9 @@
 {{- end }}
 {{- if and .Values.tests.enabled $servers }}
 {{- $me := dict "root" . "program" "test" }}
-# Succeeds when every replica of both programs is ready. If the release has a scheduler, it must place this pod, since the pod
-# names it. The test needs no permissions.
+# `helm test` runs this pod, which succeeds when every replica of the installed programs is ready. If Stowage's
+# scheduler is installed, the pod uses it, so the test also proves that scheduling works. The pod needs no RBAC
+# permissions.
 apiVersion: v1
 kind: Pod
 metadata:
