@@ -1,4 +1,5 @@
-// Tests the tasks of docs/guides/statefulgroup.md: adopting existing pods and creating the example.
+// Tests two procedures from docs/guides/statefulgroup.md: letting a StatefulGroup adopt existing
+// pods, and creating the example group.
 #include <gmock/gmock.h>
 
 #include "integration/operator/operator_world.h"
@@ -20,7 +21,8 @@ class AdoptionIt : public OperatorWorld {
     const auto done = cluster_.kubectl(all);
     ASSERT_EQ(done.exit_code, 0) << done.output;
   }
-  // Returns two UIDs for each pod of the group: that of its controller and that in its group label.
+  // Returns two UIDs for each pod of the group: the UID in its owner reference, and the value of
+  // its label stowage.dev/group-uid.
   std::vector<std::string> owners(const std::string& name) {
     std::vector<std::string> uids;
     for (const auto& [pod, object] : pods(name)) {
@@ -122,8 +124,8 @@ TEST_F(AdoptionIt, TheExampleIsAccepted) {
   EXPECT_TRUE(waitFor([&] { return pods("log").size() == 3; }, 30s));
   EXPECT_THAT(namesOf("services", "log"),
               ElementsAre("log-0-client", "log-0-peers", "log-0-primary"));
-  // minAvailable is 3 instead of the usual 2, because no member has caught up
-  // (docs/decisions/0029).
+  // minAvailable is 3 instead of the usual 2, because the PodDisruptionBudget is raised while
+  // members have not caught up with replication, and here they never do (docs/decisions/0029).
   EXPECT_EQ(getObject(cluster_, {"pdb", "log-0", "-n", ns_})["spec"]["minAvailable"], 3);
 }
 

@@ -1,5 +1,6 @@
-// Tests the API client on a real kube-apiserver: all verbs on both transports (the default lane and
-// the fast lane), lists and watches, and recovery from network and server failures.
+// Tests the API client on a real kube-apiserver: all verbs, lists and watches, and recovery from
+// network and server failures. The client has two HTTP transports, called lanes: the default one,
+// and a fast one that needs less CPU.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -247,7 +248,8 @@ TEST_F(ClientOnRealApi, ANewServingCertificateOfTheSameCaIsAccepted) {
 
 TEST_F(ClientOnRealApi, ANewTokenFileIsReadWithoutARestart) {
   ASSERT_EQ(cluster_.kubectl({"create", "serviceaccount", "robot", "-n", ns_}).exit_code, 0);
-  // Aggregated roles such as view are empty here: no controller fills them.
+  // Create a Role, because aggregated ClusterRoles such as `view` are empty here: the aggregation
+  // controller does not run.
   ASSERT_EQ(
       cluster_.kubectl({"create", "role", "robot", "-n", ns_, "--verb=list", "--resource=pods"})
           .exit_code,

@@ -1,4 +1,5 @@
-// Tests the agent with real etcd members, and its authentication with a real API server.
+// Tests stowage-etcd-agent, the sidecar that answers the operator's hook calls for an etcd member.
+// The tests use real etcd members, and a real API server for authentication.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -31,7 +32,8 @@ class EtcdAgentIt : public ::testing::Test {
       ASSERT_EQ(shard_.awaitInit(i), 0) << shard_.initLog(i);
       ASSERT_THAT(shard_.config(i), HasSubstr("initial-cluster-state: \"new\""));
     }
-    // A member whose init is slower than the election of the others would find an existing cluster.
+    // Start etcd only after all init steps have finished. Otherwise a slow init step could find
+    // that the other members have already formed a cluster.
     for (int i = 0; i < 3; ++i) shard_.startEtcd(i);
     for (int i = 0; i < 3; ++i) {
       ASSERT_THAT(shard_.askUntilDone(i, "join", nameOf(i)), kDone);
@@ -152,8 +154,8 @@ TEST_F(EtcdAgentIt, AuthenticatesToEtcdAsAUser) {
   const Names backup = {"backup", "--group=db", "--backup-dir=" + shard_.pathOf(0, "data")};
   const CommandResult saved = shard_.run(0, backup);
   EXPECT_EQ(saved.exit_code, 0) << saved.output;
-  // A learner accepts no logins, and only the leader can promote it. Make sure that the leader is
-  // not the first member, so that the agent has to find it.
+  // A learner accepts no logins, and only the leader can promote it. Make sure that member 0 is not
+  // the leader, so that the new member's agent has to search for the leader.
   if (shard_.awaitLeader() == 0) {
     EXPECT_THAT(shard_.askUntilDone(0, "switchover", nameOf(0)), kDone);
   }

@@ -1,6 +1,7 @@
-// EtcdShard runs the members of one shard as their pods would: each has a real etcd, an agent, its
-// own loopback address, and a directory as its volume. The destructor stops the processes and,
-// unless the test failed, deletes the directories. Not thread safe.
+// EtcdShard runs the members of one etcd cluster (a StatefulGroup's shard) as local processes
+// instead of pods. Each member has a real etcd, a stowage-etcd-agent, its own loopback address, and
+// a directory as its volume. The destructor stops the processes and, unless the test failed,
+// deletes the directories. Not thread safe.
 #pragma once
 
 #include <filesystem>
@@ -33,8 +34,8 @@ class EtcdShard {
 
   // Sets additional flags for the agents and their init steps.
   void speakAs(std::vector<std::string> flags) { etcd_flags_ = std::move(flags); }
-  // Makes members that start later use TLS and require client certificates. Their own certificate
-  // lacks the key usage for client authentication.
+  // Enables TLS with client certificate authentication for all members that start after this call.
+  // The members' server certificate lacks the extended key usage clientAuth.
   void speakTls();
   // Starts the member's agent, or restarts it if it is running.
   void startAgent(int ordinal);

@@ -1,6 +1,5 @@
 // Checks that a real API server accepts examples/etcd and examples/etcd-tls without a warning, in a
 // namespace that enforces the restricted Pod Security Standard.
-// namespace that enforces the restricted Pod Security Standard, without a warning.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// Tests backups and restores with the files of a real etcd.
+// Tests the backups and restores of stowage-etcd-agent with the data files of a real etcd.
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -30,7 +30,8 @@ std::uint64_t headerOf(EtcdShard& shard, int ordinal, const char* field) {
       shard.etcd(ordinal, "/v3/kv/range", {{"key", "YQ=="}})["header"].value(field, ""));
 }
 
-// Each test starts with an original cluster of one member, which stores the key "a".
+// Each test starts with `original_`, a cluster of one member that stores the key "a". Tests restore
+// its data into a second cluster, `copy_`.
 class EtcdRestoreIt : public ::testing::Test {
  protected:
   void SetUp() override {
@@ -73,7 +74,8 @@ class EtcdRestoreIt : public ::testing::Test {
 };
 
 TEST_F(EtcdRestoreIt, ACopyBecomesANewClusterAndSurvivesALostQuorum) {
-  // The copy gets a database from before this write and this membership change.
+  // Take the backup before the next write and membership change. The copy's database then lacks
+  // both, and only its write-ahead log has them.
   ASSERT_EQ(backUp().exit_code, 0);
   ASSERT_TRUE(original_.put(0, "only in the log", "2"));
   start(original_, 1);
@@ -86,7 +88,7 @@ TEST_F(EtcdRestoreIt, ACopyBecomesANewClusterAndSurvivesALostQuorum) {
   const std::uint64_t cluster = headerOf(copy_, 0, "cluster_id");
   EXPECT_NE(cluster, headerOf(original_, 0, "cluster_id"));
 
-  // Volumes that an earlier version of the agent wrote have no owner file.
+  // Simulate a volume from an earlier version of the agent, which did not write stowage-owner.
   copyVolume(1);
   ASSERT_TRUE(fs::remove(dataOf(copy_, 1) / "member/stowage-owner"));
   start(copy_, 1);
@@ -217,7 +219,8 @@ TEST_F(EtcdRestoreIt, PartialBackupsDoNotFillTheVolumeWhileOneShardFails) {
   const auto back_up = [&](int failed_shard) {
     clock.advance(std::chrono::hours(1));
     const auto download = [&](int shard, File& file) {
-      // The claim has space for one more backup than is kept, and for one file.
+      // Simulate a backup volume with space for 10 files: the two retained backups and a new one,
+      // each with three shards, and one more file.
       return shard == failed_shard || dumps().size() >= 10 ? base::invalid("no dump")
                                                            : file.append(snapshot);
     };

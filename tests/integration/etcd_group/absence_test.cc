@@ -18,8 +18,9 @@ class EtcdAbsenceIt : public EtcdGroupWorld {
   }
 };
 
-// After hibernation only three of five voters run. Until the other two are removed from the
-// cluster, one more failure would cost the shard its quorum.
+// The group is scaled from five to three members while it is hibernated (all pods are stopped).
+// When it resumes, etcd still has five voters, of which three run. Until the other two are removed
+// from etcd, one more failure would cost the quorum.
 TEST_F(EtcdAbsenceIt, AMemberRemovedDuringHibernationLeavesTheCluster) {
   applyExample(1);
   awaitAll(1);

@@ -1,7 +1,8 @@
-// Crashes the operator while it asks real etcd members to join, leave or switch over, and crashes
-// agents after etcd has made a change but before they reply. The restarted operator repeats the
-// request. No acknowledged write may be lost, and no member may join or leave twice. Because etcd
-// never reuses a member ID, its member list would reveal a second join.
+// Crashes the operator while it asks real etcd members to join, leave or transfer leadership (a
+// switchover). Also crashes the members' sidecar agents after etcd has made a change but before
+// they reply. In both cases the operator repeats the request. No acknowledged write may be lost,
+// and no member may join or leave twice. Because etcd never reuses a member ID, its member list
+// would reveal a second join.
 #include <gmock/gmock.h>
 
 #include <regex>
@@ -22,7 +23,7 @@ using ::testing::SizeIs;
 using namespace std::chrono_literals;
 
 // The longest allowed pause in writes. It is short because etcd itself never crashes here, and a
-// leader switches over before it stops.
+// leader transfers its leadership before it stops.
 constexpr auto kLongestGap = 10s;
 
 class EtcdCrashIt : public EtcdGroupWorld {

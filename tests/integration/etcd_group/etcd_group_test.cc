@@ -15,8 +15,9 @@ using ::testing::IsEmpty;
 using ::testing::SizeIs;
 using namespace std::chrono_literals;
 
-// The longest allowed pauses in writes. In a planned disruption the leader switches over first. A
-// lost leader is only noticed after the election timeout of one second.
+// The longest allowed pauses in writes. Before a planned disruption, the leader transfers its
+// leadership. If the leader is lost, the other members notice only after the election timeout of
+// one second.
 constexpr auto kPlanned = 5s;
 constexpr auto kLost = 10s;
 

@@ -1,5 +1,6 @@
-// EtcdGroupWorld is an OperatorWorld whose pods really run, on stand-in nodes in three zones
-// (tests/controlplane/standin). The group is examples/etcd, with real etcd members and agents. The
+// EtcdGroupWorld extends the fixture OperatorWorld with pods that really run. A stand-in for the
+// kubelet (tests/controlplane/standin) runs them as local processes, on nodes in three zones. The
+// StatefulGroup under test is examples/etcd, with real etcd members and their sidecar agents. The
 // operator authenticates to the agents with tokens of its service account. The real node lifecycle
 // controller detects nodes that stop reporting.
 #pragma once

@@ -31,8 +31,8 @@ class NumberedWriter {
     std::chrono::milliseconds longest_gap{0};
     std::chrono::milliseconds length{0};
   };
-  // Returns the statistics since the previous call. An ongoing pause counts both in this phase,
-  // with its length so far, and in the next one.
+  // Returns the statistics since the previous call. If writes are paused at this moment, the pause
+  // so far counts in this phase, and the whole pause counts in the next phase.
   Phase nextPhase();
   void stop();
 

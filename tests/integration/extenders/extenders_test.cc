@@ -280,7 +280,8 @@ TEST_F(ExtendersOnRealApi, RejectionsHaveTheSameMessageAsInKubeScheduler) {
   EXPECT_EQ(ours, theirs);
   EXPECT_THAT(ours.value("message", ""),
               HasSubstr("1 no licence for this model, 2 no licence is free."));
-  // Any cluster event retries a pod that an extender rejected. The extender accepts this new node.
+  // A pod that an extender rejected is retried after any cluster event. Add a node that the
+  // extender accepts.
   nodes({"n4"});
   ASSERT_TRUE(bothBound()) << log();
   EXPECT_EQ(nodeOf("ours"), "n4");

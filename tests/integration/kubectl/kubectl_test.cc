@@ -172,8 +172,8 @@ TEST_F(KubectlStowageIt, FailuresExitWithOneAndUsageErrorsWithTwo) {
   EXPECT_THAT(plugin.output, HasSubstr("rollback"));
 }
 
-// Runs the command as the pod of `helm test` does: without a kubeconfig, a home directory or any
-// permission.
+// Runs `kubectl stowage ready` in the same conditions as the `helm test` pod: without a kubeconfig,
+// a home directory or any permission.
 TEST_F(KubectlStowageIt, ReadySucceedsOnlyWhileTheOperatorIsRunning) {
   const std::string server = "127.0.0.1:" + std::to_string(operator_->port());
   const auto ask = [&](const std::string& limit) {

@@ -1,6 +1,7 @@
-// AgentWorld: an OperatorWorld in which the test plays the agents of group "db". Each pod of a spec
-// from withAgents() has an address of its own, where a server of the test listens. The operator
-// sends tokens of a service account.
+// AgentWorld extends the fixture OperatorWorld with fake agents for the StatefulGroup "db". An
+// agent is the HTTP server in a pod that answers the operator's hook calls. Each pod created from
+// withAgents() gets its own IP address, on which the fixture's server listens. The operator
+// authenticates with service account tokens.
 #pragma once
 
 #include <functional>
@@ -18,26 +19,28 @@ class AgentWorld : public OperatorWorld {
   AgentWorld();
   void SetUp() override;
 
-  // Returns a spec patch that gives the pods agents, merged with `more`.
+  // Returns a spec patch that connects the pods to the fake agents, merged with `more`.
   static Json withAgents(Json more = Json::object());
-  // The settings of a hook that calls these agents.
+  // Returns the `http` settings for a hook that calls the fake agents.
   [[nodiscard]] Json http(int timeout_seconds = 2) const {
     return {{"port", agents_.port()}, {"timeoutSeconds", timeout_seconds}};
   }
 
-  // Returns the answer of the pod's agent: "yes" (200), "" (no response), "wait: reason" (202), or
-  // any other text as a refusal (409). docs/reference/hooks.md lists the verbs. The default is
-  // "yes".
+  // A callback that decides how a pod's agent answers a hook call. It returns "yes" (200), "" (no
+  // response), "wait: reason" (202), or any other text as a refusal (409). Without a callback,
+  // agents answer "yes". docs/reference/hooks.md lists the verbs.
   using Answers = std::function<std::string(const std::string& verb, const std::string& pod)>;
   void answer(Answers answers);
-  // The requests to the agents since the last call, in order: "switchover db-0-2".
+  // Returns the hook calls since the last call of this function, in order. An entry looks like
+  // "switchover db-0-2".
   std::vector<std::string> takeAsked();
   // Returns how often this request was made since the last takeAsked().
   int count(const std::string& question);
 
-  // From now on the agents report this leader, in the next term. At first ordinal 0 leads.
+  // Makes the agents report the member with this ordinal as the leader, in a new term. Initially,
+  // ordinal 0 is the leader.
   void elect(int ordinal);
-  // Writes the role on the pod, as the operator does.
+  // Sets the pod's role label, as the operator does.
   void setRole(const std::string& pod, const std::string& role);
   std::string reason(int shard = 0);
   // Waits for an event of the group whose note contains `words`.
@@ -46,7 +49,7 @@ class AgentWorld : public OperatorWorld {
  private:
   void serve(const ReceivedRequest& request, Reply& reply);
 
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the fields below.
   Answers answers_;
   int leader_ = 0;
   int term_ = 1;

@@ -1,5 +1,6 @@
-// Hooks on a real API server: switchover, health gates, joining and leaving, with agents that
-// refuse or do not answer until the timeout. The test plays the agents.
+// Tests the operator's hooks on a real API server: switchover (moving the leader role to another
+// member), health gates, joining and leaving. The test fakes the agents that answer these hooks,
+// and makes them refuse or time out.
 #include <gmock/gmock.h>
 
 #include <atomic>
@@ -45,15 +46,15 @@ class AgentsIt : public AgentWorld {
     setRole("db-0-1", "follower");
     setRole("db-0-0", "follower");
   }
-  // Waits until the shard's reason has these words.
+  // Waits until the reason in the shard's status contains `words`.
   void awaitReason(const std::string& words) {
     EXPECT_TRUE(waitFor([&] { return reason().find(words) != std::string::npos; }, kPatience))
         << reason();
   }
 };
 
-// A flag that controls the agents' answers, initially false. It is shared because agents are called
-// until the fixture is destroyed, which is after the test's local variables.
+// A flag that controls the agents' answers, initially false. It is a shared_ptr because the agents'
+// callback can still run after the test's local variables are destroyed.
 using Switch = std::shared_ptr<std::atomic<bool>>;
 Switch makeSwitch() { return std::make_shared<std::atomic<bool>>(false); }
 
@@ -99,8 +100,8 @@ TEST_F(AgentsIt, ATaintOfAnAutoscalerMovesTheLeaderAndItsLabel) {
   EXPECT_EQ(cluster_.kubectl({"taint", "node", node, taint + "-"}).exit_code, 0);
 }
 
-// The test requests the move as the rebalancer does: it dry-runs the eviction, then sets the
-// condition.
+// The test requests the move in the same way as the scheduler's rebalancer: it tries the eviction
+// as a dry run, and then sets the pod condition stowage.dev/MoveRequested.
 TEST_F(AgentsIt, ALeaderSwitchesOverBeforeItIsMoved) {
   create(switchover(60, "Block"));
   setRoles();
@@ -140,7 +141,7 @@ TEST_F(AgentsIt, ALeaderSwitchesOverBeforeItIsMoved) {
             old["labels"]["controller-revision-hash"]);
 }
 
-TEST_F(AgentsIt, TheOperatorWaitsForASilentAgentAsLongAsThePolicySays) {
+TEST_F(AgentsIt, WithFailurePolicyProceedASilentAgentDelaysAnUpdateUntilTheTimeout) {
   create(gates(4, "Proceed", 1));
   const auto asked = std::make_shared<std::atomic<Clock::time_point>>();
   answer([asked](const std::string& verb, const std::string&) {
@@ -159,8 +160,8 @@ TEST_F(AgentsIt, TheOperatorWaitsForASilentAgentAsLongAsThePolicySays) {
     awaitEvent("HealthGateFailed", std::string(pod) + " has not passed its health gate within 4 s");
 }
 
-// An eviction that the API server refuses for its preconditions blocks the PodDisruptionBudget for
-// two minutes, which is longer than awaitRest() waits.
+// The pod changes during the hook call. If its eviction then failed a precondition, the
+// PodDisruptionBudget would be blocked for two minutes, and awaitRest() would time out.
 TEST_F(AgentsIt, APodThatChangesWhileItsAgentIsAskedDoesNotHoldUpTheRollout) {
   create(gates(60, "Block", 20));
   const Switch changed = makeSwitch();
@@ -216,7 +217,8 @@ TEST_F(AgentsIt, WithFailurePolicyProceedTheOperatorStopsWaitingForAMemberThatDo
              "waits no longer");
 }
 
-// The operator calls join once. It repeats leave until it succeeds, even after the timeout.
+// The operator calls the join hook once per member. It repeats the leave hook until that succeeds,
+// even after the hook's timeout.
 TEST_F(AgentsIt, AMemberLeavesBeforeItsPodIsDeletedAndJoinsOnce) {
   create({{"replicas", 3},
           {"roleProbe", {{"source", "HTTP"}, {"http", http()}, {"periodSeconds", 1}}},
@@ -243,7 +245,8 @@ TEST_F(AgentsIt, AMemberLeavesBeforeItsPodIsDeletedAndJoinsOnce) {
   EXPECT_THAT(takeAsked(), Not(Contains(HasSubstr("join"))));
 }
 
-// A reconcile must not wait for all hanging agents in turn, because it does nothing else meanwhile.
+// A reconcile must not wait for each unresponsive agent in turn, because it cannot recreate a
+// missing pod while it waits.
 TEST_F(AgentsIt, HangingAgentsDelayNeitherHealingNorOtherShards) {
   constexpr auto kHang = 8s;
   Json spec = gates(600, "Block", static_cast<int>(kHang.count()));

@@ -1,5 +1,6 @@
-// Specs that demand more available members than the quorum, on a real API server: the real
-// disruption controller counts them, and evictions below that number are refused.
+// Tests StatefulGroups that require more available members than their quorum. With a real API
+// server and disruption controller, an eviction must be refused if it would leave fewer members
+// than required.
 #include <gmock/gmock.h>
 
 #include "integration/operator/operator_world.h"
@@ -25,7 +26,8 @@ class RaisedFloorIt : public OperatorWorld {
         kPatience))
         << budget.dump(1);
   }
-  // Three of five members are a quorum. `raised` must require four to stay, and `lowered` three.
+  // Creates five members, whose quorum is three. With the spec `raised`, four members must remain
+  // available. After the patch `lowered`, three are enough.
   void expectFourOfFiveToStay(Json raised, const Json& lowered) {
     raised["replicas"] = 5;
     createGroup("db", raised);

@@ -1,5 +1,5 @@
-// Tests claims that have the names of a group's claims but belong to another owner, on a real API
-// server with its StatefulSet controller and garbage collector.
+// Tests PersistentVolumeClaims that have the names a StatefulGroup would use, but belong to another
+// owner. The API server, StatefulSet controller and garbage collector are real.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -68,7 +68,8 @@ TEST_F(ClaimRightsIt, AGroupTakesNoClaimsFromARunningStatefulSet) {
   for (const Json& claim : claimsOfTheNamespace())
     EXPECT_FALSE(claim["metadata"].contains("deletionTimestamp")) << claim;
   EXPECT_THAT(claimsOfTheNamespace(), SizeIs(3));
-  // The supported way is to orphan the StatefulSet's objects. The group then adopts the claims.
+  // The supported migration is to delete the StatefulSet with --cascade=orphan. The group then
+  // adopts the claims.
   deleteObject({"sts", "db", "--cascade=orphan"});
   createGroup("db", likeTheStatefulSet());
   awaitRest("db");

@@ -1,5 +1,5 @@
-// Tests when the claims of removed members may be reused, on a real API server. life_test.cc tests
-// their deletion by the retention policy.
+// Tests when a StatefulGroup may reuse the PersistentVolumeClaims of removed members, on a real API
+// server. life_test.cc tests how the retention policy deletes claims.
 #include <gmock/gmock.h>
 
 #include "integration/operator/volume_world.h"
@@ -42,7 +42,8 @@ class RetainedClaimsIt : public VolumeWorld {
   }
 };
 
-// Without membership hooks, no member is removed from a consensus, so its data can be reused.
+// Without membership hooks, scaling in does not remove a member from the application's own member
+// list, so its data can be reused.
 TEST_F(RetainedClaimsIt, AMemberGetsItsVolumeBackAfterScalingAndInARecreatedGroup) {
   makeVolumes(5);
   create(5);
@@ -62,7 +63,8 @@ TEST_F(RetainedClaimsIt, AMemberGetsItsVolumeBackAfterScalingAndInARecreatedGrou
   }
 }
 
-// The data of a member that left the consensus is not reused until a user has reviewed it.
+// A member that was removed through the leave hook gets a quarantine annotation on its claim. Its
+// data is not reused until a user removes that annotation.
 TEST_F(RetainedClaimsIt, TheVolumeOfAFormerMemberIsNotReusedUntilItsQuarantineIsLifted) {
   makeVolumes(6);
   create(5, membership());
@@ -81,7 +83,7 @@ TEST_F(RetainedClaimsIt, TheVolumeOfAFormerMemberIsNotReusedUntilItsQuarantineIs
       << reason();
   await("db", "Available", "True/QuorumHeld");
   EXPECT_THAT(pods("db"), SizeIs(3));
-  // The user approves one claim and deletes the other.
+  // The user lifts the quarantine of one claim and deletes the other claim.
   patchClaim(3, {{"annotations", {{"stowage.dev/quarantined", nullptr}}}});
   awaitPod("db-0-3");
   EXPECT_EQ(claimUid(3), fourth);

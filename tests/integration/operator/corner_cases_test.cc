@@ -1,5 +1,6 @@
-// Situations in which StatefulSets have failed, tried on groups on a real API server.
-// tests/unit/statefulgroup/reconcile/corner_cases_test.cc has the same and more on a simulated one.
+// Tests StatefulGroups on a real API server in situations in which StatefulSets have had bugs.
+// tests/unit/statefulgroup/reconcile/corner_cases_test.cc covers these and more cases on a
+// simulated API server.
 #include <gmock/gmock.h>
 
 #include "base/text.h"
@@ -122,14 +123,14 @@ TEST_F(CornerCasesIt, APodHeldByAFinalizerIsRecreatedAtThePresentRevision) {
               kPatience));
   changeGroup("db", imagePatch("example.test/db:3"));
   EXPECT_TRUE(waitFor([&] { return namesOf("controllerrevisions", "db").size() == 3; }, kPatience));
-  EXPECT_EQ(uids("db"), before);  // no other pod is deleted meanwhile
+  EXPECT_EQ(uids("db"), before);  // No other pod is deleted meanwhile.
   mergeInto("pod", "db-0-2", {{"metadata", {{"finalizers", nullptr}}}});
   awaitRest("db");
   EXPECT_EQ(imageOf("db-0-2"), "example.test/db:3");
 }
 
 // Another owner has a ControllerRevision with the name that the operator derives from the template.
-TEST_F(CornerCasesIt, ARevisionOfAnotherOwnerKeepsItsName) {
+TEST_F(CornerCasesIt, ARevisionGetsAnotherNameIfItsNameIsTaken) {
   createGroup("db", Json::object());
   awaitRest("db");
   const std::string name = namesOf("controllerrevisions", "db").at(0);
@@ -173,7 +174,7 @@ TEST_F(CornerCasesIt, ADeletedGroupRecreatesNothing) {
     EXPECT_THAT(write, Not(::testing::StartsWith("create "))) << write;
 }
 
-// The pod's owner reference still names the group.
+// The operator recognizes the pod by its owner reference, and restores the labels.
 TEST_F(CornerCasesIt, APodWithoutItsLabelsIsFoundAgain) {
   createGroup("db", Json::object());
   awaitRest("db");
@@ -185,7 +186,7 @@ TEST_F(CornerCasesIt, APodWithoutItsLabelsIsFoundAgain) {
   awaitRest("db");
 }
 
-// A terminating claim delays its own member only.
+// A terminating claim delays only the pod that uses it.
 TEST_F(CornerCasesIt, ATerminatingClaimIsWaitedForAndAMissingOneIsCreated) {
   createGroup("db", withVolumes(5));
   awaitRest("db");
@@ -246,7 +247,7 @@ TEST_F(CornerCasesIt, MinReadySecondsDelayUpdatesAndRemovals) {
   for (const auto& [pod, when] : evicted) EXPECT_GE(secondsOf(when) - secondsOf(back), 3s) << pod;
 }
 
-// Groups select their objects by uid.
+// The groups do not interfere, because each selects its objects by its own UID.
 TEST_F(CornerCasesIt, TwoGroupsWithTheSameLabelsKeepTheirOwnPods) {
   const Json spec = {{"template", {{"metadata", {{"labels", {{"app", "db"}}}}}}}};
   createGroup("db", spec);
@@ -303,7 +304,8 @@ TEST_F(CornerCasesIt, WithParallelAllMembersAreCreatedAlthoughOneIsUnready) {
   awaitRest("db");
 }
 
-// The taint controller does not delete a pod that tolerates the taint out-of-service.
+// The taint eviction controller does not delete a pod that tolerates the out-of-service taint, so
+// the operator must delete it. A node with that taint is called fenced.
 TEST_F(CornerCasesIt, APodThatToleratesTheTaintOfAFencedNodeIsRecreatedElsewhere) {
   const Json the_fence = {{"key", "node.kubernetes.io/out-of-service"}, {"operator", "Exists"}};
   createGroup("db", {{"recovery", {{"nodeLoss", "ReplaceWhenFenced"}, {"nodeLossGraceSeconds", 0}}},
@@ -330,7 +332,7 @@ TEST_F(CornerCasesIt, APodThatToleratesTheTaintOfAFencedNodeIsRecreatedElsewhere
                 .exit_code,
             0);
   await("db", "Degraded", "True/NodeLost");
-  EXPECT_EQ(uids("db").at("db-0-1"), before);  // the pod stays until its node is fenced
+  EXPECT_EQ(uids("db").at("db-0-1"), before);  // The pod is kept until the node is tainted.
   EXPECT_TRUE(waitFor([&] { return !eventsOf("db", "ReplicaLost").empty(); }, kPatience));
   const std::string preconditions = "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute";
   ASSERT_EQ(cluster_.kubectl({"taint", "node", node, preconditions}).exit_code, 0);

@@ -1,12 +1,13 @@
-// The operator crashes at a named point (STOWAGE_FAILPOINTS), and the next one finishes the work:
-// it disrupts no member twice, loses no claim and restarts nothing without a reason. There is one
-// test for each state that a crash can leave behind. Tested elsewhere:
-// - a cancelled deletion that only an old cache shows: StaleCaches (unit). No real API server
-// cancels
-//   a deletion.
-// - two operators at once: OperatorResilienceIt.TwoOperatorsWithoutALeaseDoNoHarm, ReconcilerModel
-//   (unit)
-// - revisions of an older operator: OlderOperatorIt.PodsOfAnOlderOperatorAreNotRestarted
+// Crashes the operator at a named point (STOWAGE_FAILPOINTS) and checks that a new operator process
+// finishes the work. It must not disrupt a member twice, lose a claim or restart a pod needlessly.
+// There is one test for each state that a crash can leave behind.
+//
+// These related cases are tested elsewhere:
+// - A stale cache shows a deletion that was cancelled: the unit tests StaleCaches. A real API
+//   server never cancels a deletion.
+// - Two operators run at once: OperatorResilienceIt.TwoOperatorsWithoutALeaseDoNoHarm and the unit
+//   tests ReconcilerModel.
+// - An older operator wrote the revisions: OlderOperatorIt.PodsOfAnOlderOperatorAreNotRestarted.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -51,7 +52,8 @@ class CrashTableIt : public OperatorWorld {
     goOn();
     awaitReadyAnd("Progressing", "False/Idle");
   }
-  // Waits for Ready and for another condition, and answers hook requests meanwhile.
+  // Waits until the group is Ready and its condition `type` has this `value`. Answers hook requests
+  // while it waits.
   void awaitReadyAnd(const char* type, const char* value) {
     EXPECT_TRUE(waitFor(
         [&] {
@@ -62,7 +64,7 @@ class CrashTableIt : public OperatorWorld {
         << sightOf("db");
   }
 
-  // Answers "done" to every hook request in a pod annotation.
+  // Acts as the pods' agents: answers each hook request annotation with a "done" annotation.
   void answer() {
     if (!answering_) return;
     for (const auto& [name, pod] : pods("db")) {
@@ -195,7 +197,7 @@ TEST_F(CrashTableIt, ARecordedOperationIsCarriedOut) {
   EXPECT_THAT(removals(mark), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
 }
 
-TEST_F(CrashTableIt, ARecordedOperationThatTheSpecNoLongerWantsIsDropped) {
+TEST_F(CrashTableIt, ARecordedUpdateIsCancelledIfTheSpecIsReverted) {
   formed(Json::object());
   const auto before = uids("db");
   dieAt("after:patch/pods/db-0-2:1", [&] { update(); });
@@ -232,7 +234,8 @@ TEST_F(CrashTableIt, AfterASwitchoverRequestTheSameRequestIsRepeated) {
   const std::string asked = annotation(leader, "stowage.dev/request");
   ASSERT_THAT(asked, ::testing::StartsWith("switchover "));
   goOn();
-  // The next operator repeats the same request, and keeps the leader until another member leads.
+  // The new operator repeats the same request, and keeps the leader's pod until another member
+  // becomes the leader.
   EXPECT_TRUE(waitFor(
       [&] {
         return getGroup("db")["status"]["shards"][0].value("reason", "").find("switchover") !=
@@ -263,8 +266,8 @@ TEST_F(CrashTableIt, AfterAMemberWasRemovedItsClaimIsDeleted) {
   for (const auto& [claim, uid] : claimUids()) EXPECT_EQ(before.at(claim), uid) << claim;
 }
 
-TEST_F(CrashTableIt, AClaimThatTheSpecWantsAgainIsKept) {
-  makeVolumes(6);  // the claim of db-0-3 is deleted before the crash, so it needs a new volume
+TEST_F(CrashTableIt, AClaimIsKeptIfTheGroupScalesOutAgainBeforeItsDeletion) {
+  makeVolumes(6);  // db-0-3 needs a sixth volume, because its claim is deleted before the crash.
   Json spec = withClaims("Delete");
   spec["replicas"] = 5;
   formed(spec);

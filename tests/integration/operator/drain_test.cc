@@ -1,4 +1,4 @@
-// Nodes that an administrator drains with `kubectl drain`.
+// Tests that `kubectl drain` evicts the members of a StatefulGroup one at a time.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -61,7 +61,8 @@ TEST_F(DrainIt, DrainsOfTwoNodesEvictOneMemberAfterAnother) {
   EXPECT_THAT(removals(mark), IsEmpty());  // the operator removed no pod itself
 }
 
-// A drain and a rollout share one budget, so together they never disrupt two members.
+// A drain and a rollout use the same PodDisruptionBudget, so they never disrupt two members at
+// once.
 TEST_F(DrainIt, ADrainDuringARolloutIsDelayed) {
   createGroup("db", Json::object());
   awaitRest("db");

@@ -1,4 +1,5 @@
-// The events of a group, on a real API server: one for each transition.
+// Tests on a real API server that the operator records one event for each change in a
+// StatefulGroup's state.
 #include <gmock/gmock.h>
 
 #include "base/text.h"
@@ -81,7 +82,8 @@ TEST_F(GroupEventsIt, AGroupIsDegradedByAnUnavailableMemberAndNotByAnUpdate) {
   changeGroup("db", {{"updateStrategy", {{"rollingUpdate", {{"progressDeadlineSeconds", 3}}}}}});
   awaitRest("db");
   setReady("db-0-1", false);
-  // No event marks the end of the grace period, so the operator must requeue the group itself.
+  // The group becomes Degraded only after a grace period. No watch event arrives when that period
+  // ends, so the operator must requeue the group itself.
   await("db", "Degraded", "True/AtQuorumFloor");
   const Json away = getGroup("db")["status"]["unhealthyReplicas"];
   ASSERT_THAT(away, SizeIs(1));

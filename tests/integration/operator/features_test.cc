@@ -1,4 +1,5 @@
-// Features that no other file tests on a real API server.
+// Tests miscellaneous StatefulGroup features on a real API server, such as shard scaling, automatic
+// rollbacks and non-voting members.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -65,8 +66,8 @@ TEST_F(FeaturesIt, ShardsAreAddedUpdatedTwoAtATimeAndRemovedOnlyIfAllowed) {
   next["updateStrategy"] = {{"rollingUpdate", {{"maxUnavailableShards", "50%"}}}};
   const std::size_t mark = auditMark(cluster_);
   GroupWatcher watcher(*api_, ns_);
-  // Finalizers hold the old pods. Otherwise the first shard's pod could be back before the operator
-  // reaches the second shard.
+  // Finalizers keep the old pods terminating. Otherwise the first shard's pod could be replaced
+  // before the operator starts to update the second shard.
   const auto setFinalizers = [&](const Json& finalizers) {
     for (const auto& [name, pod] : pods("db")) {
       const auto patched =
@@ -117,7 +118,8 @@ TEST_F(FeaturesIt, AFailedRolloutIsRolledBackWithOnFailureRollback) {
   EXPECT_EQ(imageOf("db-0-0"), "example.test/db:3");
 }
 
-// Go escapes these characters in JSON, and the API server compares the data of revisions as bytes.
+// Go's JSON encoder escapes characters such as <, > and &, and the API server compares the data of
+// ControllerRevisions byte by byte. Returning to a revision with such characters must still work.
 TEST_F(FeaturesIt, AGroupReturnsToRevisionsWithShellCharacters) {
   const auto note = [](const char* text) {
     return Json{{"updateStrategy", {{"rollingUpdate", {{"podUpdatePolicy", "InPlaceIfPossible"}}}}},
@@ -169,7 +171,7 @@ TEST_F(FeaturesIt, ABudgetOfASingleReplicaBlocksEvictionsUnlessTheSpecAllowsThem
 TEST_F(FeaturesIt, LearnersCountInTheBudgetAndNotInTheQuorum) {
   createGroup("db", {{"replicas", 5}, {"consensus", {{"voters", 3}}}});
   awaitRest("db");
-  // Of five pods three vote, and one of them may be missing.
+  // Three of the five pods are voters, and only one voter may be unavailable.
   EXPECT_EQ(budget("db-0")["spec"]["minAvailable"], 4);
   const Json shard = getGroup("db")["status"]["shards"][0];
   EXPECT_EQ(shard["available"], 5);
@@ -207,7 +209,7 @@ TEST_F(FeaturesIt, OrdinalDescendingIgnoresRolesAndAnUnreadyPodIsRecreated) {
   awaitRest("db");
 }
 
-// The flag is for clusters without Stowage's scheduler.
+// The flag --scheduler-name is meant for clusters without Stowage's scheduler.
 TEST_F(FeaturesIt, NewMembersUseTheSchedulerNameFlag) {
   createGroup("db", Json::object());
   awaitRest("db");

@@ -65,8 +65,8 @@ bool GroupWatcher::take(const std::string& resource, std::string_view line, std:
   version = event["object"]["metadata"]["resourceVersion"];
   const std::scoped_lock lock(mutex_);
   Change change;
-  // Objects that are listed again after a gap must sort after the gap, however old their versions
-  // are.
+  // After a watch is interrupted, all objects are listed again. They must sort after the
+  // interruption in the history, even if their resource versions are older.
   change.version = std::max<std::int64_t>(std::stoll(version), gaps_[resource]);
   newest_ = std::max(newest_, change.version);
   change.kind = type == "DELETED" ? Change::Kind::kGone : Change::Kind::kPut;

@@ -1,5 +1,6 @@
-// GroupWatcher records the changes to a namespace's pods, claims, groups, budgets and revisions for
-// HistoryJudge. It watches from its construction until stop(), including across outages of the API
+// GroupWatcher records every change to a namespace's pods, PersistentVolumeClaims, StatefulGroups,
+// PodDisruptionBudgets and ControllerRevisions, so that HistoryJudge can check them for safety
+// violations. It watches from its construction until stop(), including across outages of the API
 // server, with one thread per resource. Not thread safe. `api` must outlive it.
 #pragma once
 
@@ -27,7 +28,7 @@ class GroupWatcher {
   // Returns true if the object was deleted, is terminating, or was not listed again after an
   // interrupted watch.
   [[nodiscard]] bool sawGo(const std::string& uid);
-  // Ends the watches. Returns the changes in the order of the API server.
+  // Stops the watches and returns the changes, ordered by resource version.
   std::vector<Change> stop();
 
  private:
@@ -38,13 +39,13 @@ class GroupWatcher {
 
   k8sclient::ApiClient& api_;
   const std::string ns_;
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the fields below.
   std::vector<Change> changes_;
-  std::set<std::string> going_;               // uids of deleted or terminating objects
-  std::map<std::string, std::string> seen_;   // resources by uid
-  std::set<std::string> missing_;             // uids that were seen before a gap, and not since
-  std::int64_t newest_ = 0;                   // the highest resource version seen
-  std::map<std::string, std::int64_t> gaps_;  // by resource: the version of the list after a gap
+  std::set<std::string> going_;               // The UIDs of deleted or terminating objects.
+  std::map<std::string, std::string> seen_;   // Maps each UID to its resource, such as "pods".
+  std::set<std::string> missing_;             // The UIDs not seen again since an interruption.
+  std::int64_t newest_ = 0;                   // The highest resource version seen.
+  std::map<std::string, std::int64_t> gaps_;  // newest_ at each resource's last interruption.
   std::vector<std::jthread> threads_;
 };
 

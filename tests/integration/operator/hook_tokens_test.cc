@@ -1,5 +1,6 @@
-// The tokens that the operator sends to agents, checked by the TokenReview of a real API server. A
-// server of the test stands in for the agents.
+// Tests the tokens with which the operator authenticates its hook calls to the agents in a group's
+// pods. A test server acts as the agent, and a real API server verifies the tokens with
+// TokenReviews.
 #include <gmock/gmock.h>
 
 #include <mutex>
@@ -63,7 +64,8 @@ TEST_F(HookTokensIt, TokensAreValidOnlyForAgentsOfTheirNamespace) {
   EXPECT_EQ(here.value("authenticated", false), true) << here;
   EXPECT_EQ(here["user"]["username"], "system:serviceaccount:stowage-system:stowage-operator");
   EXPECT_FALSE(review(token, "stowage-hooks.other").value("authenticated", false));
-  // The API server rejects the token, so a stolen one grants no access to the cluster.
+  // The token is not valid for the API server itself, so a stolen token grants no access to the
+  // cluster.
   EXPECT_FALSE(review(token, "").value("authenticated", false));
   EXPECT_TRUE(waitFor(
       [this] { return getGroup("db")["status"]["shards"][0].value("leader", "") == "db-0-0"; },
@@ -71,8 +73,8 @@ TEST_F(HookTokensIt, TokensAreValidOnlyForAgentsOfTheirNamespace) {
       << getGroup("db")["status"];
 }
 
-// The operator of these tests uses a client certificate, so it logs which flag to set and calls no
-// agent.
+// Here the operator authenticates with a client certificate, so it has no service account for which
+// to request tokens. It must log which flag to set, and call no agent.
 TEST_F(HookTokensIt, WithoutAServiceAccountNoAgentIsCalled) {
   createGroup("db", {{"roleProbe", {{"source", "HTTP"}, {"http", {{"port", agent_.port()}}}}}});
   await("db", "Available", "True/QuorumHeld");
@@ -100,7 +102,7 @@ TEST_F(HookTokensIt, ASilentAgentDoesNotDelayTheShutdown) {
   ASSERT_TRUE(agent_.waitForRequests(1, kPatience));
   operator_->process().signal(SIGTERM);
   EXPECT_EQ(operator_->process().waitExit(8s), 0);
-  operator_ = startOperator();  // needed to remove the group's finalizer
+  operator_ = startOperator();  // TearDown() needs an operator to remove the group's finalizer.
 }
 
 }  // namespace

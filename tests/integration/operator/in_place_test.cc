@@ -1,5 +1,6 @@
-// Updates of running pods, on a real API server: through the pod itself and through pods/resize,
-// while budgets prevent evictions. The node is simulated: see tests/tools/hollow_status.py.
+// Tests in-place updates of running pods on a real API server. The operator patches the pod or its
+// resize subresource, and the PodDisruptionBudget blocks evictions meanwhile.
+// tests/tools/hollow_status.py simulates the kubelet.
 #include <gmock/gmock.h>
 
 #include "integration/operator/operator_world.h"

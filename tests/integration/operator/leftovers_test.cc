@@ -1,6 +1,7 @@
-// The operator deletes what a group no longer needs, on a real API server: Services, budgets, old
-// revisions, and a volume on a deleted node. The tests of this program use every permission of the
-// operator (tests/chart/rights_test.py).
+// Tests on a real API server that the operator deletes the objects that a StatefulGroup no longer
+// needs: Services, PodDisruptionBudgets, old revisions, and the claim of a volume on a deleted
+// node. Together, the tests in this binary use every RBAC permission of the operator (see
+// tests/chart/rights_test.py).
 #include <gmock/gmock.h>
 
 #include "integration/operator/operator_world.h"
@@ -77,7 +78,8 @@ TEST_F(GroupLeftoversIt, UnusedServicesBudgetsAndRevisionsAreDeleted) {
 
 TEST_F(GroupLeftoversIt, AVolumeOnADeletedNodeIsReplaced) {
   createAll(cluster_, {nodeManifest(host(), "100", "400Gi", "110")});
-  // The volumes keep a second member off the node, since losing two would cost the quorum.
+  // Only one volume is usable on the node, so only one member runs there. Losing two members would
+  // cost the quorum.
   makeVolume("there", "In");
   makeVolume("a", "NotIn");
   makeVolume("b", "NotIn");
@@ -99,7 +101,7 @@ TEST_F(GroupLeftoversIt, AVolumeOnADeletedNodeIsReplaced) {
   lost_volumes_.insert(before);
   makeVolume("c", "NotIn");
   ASSERT_EQ(cluster_.kubectl({"delete", "node", host()}).exit_code, 0);
-  // The pod garbage collector would do this, but later.
+  // Force-delete the pod instead of waiting for the pod garbage collector.
   (void)cluster_.kubectl(
       {"delete", "pod", pod, "-n", ns_, "--force", "--grace-period=0", "--ignore-not-found"});
   EXPECT_TRUE(waitFor(

@@ -1,4 +1,4 @@
-// Groups that are created, scaled, hibernated and deleted, on a real API server with real
+// Tests creating, scaling, hibernating and deleting StatefulGroups, on a real API server with real
 // controllers.
 #include <gmock/gmock.h>
 
@@ -36,7 +36,8 @@ Json claims(const char* when_scaled = "Retain") {
 
 class GroupLifeIt : public OperatorWorld {
  protected:
-  // Volumes for claims of class by-hand, bound by the real binder.
+  // Creates PersistentVolumes of the storage class "by-hand". The real volume controller binds them
+  // to the claims.
   void makeVolumes(int count) {
     std::vector<Json> volumes;
     for (int i = 0; i < count; ++i) {
@@ -80,8 +81,8 @@ TEST_F(GroupLifeIt, AGroupCreatesItsObjects) {
                    .output.find("created pod db-1-2") != std::string::npos;
       },
       10s));
-  // quorumSafe is Preferred by default and all zones have capacity, so no zone holds two members of
-  // a shard.
+  // By default the group prefers to spread a shard over zones (quorumSafe: Preferred). All zones
+  // have capacity, so no zone gets two members of the same shard.
   std::map<std::string, int> zones;
   for (const auto& [name, pod] : pods("db")) {
     const std::string node = pod["spec"]["nodeName"];
@@ -158,14 +159,14 @@ TEST_F(GroupLifeIt, ClaimsFollowTheRetentionPolicyOfTheGroup) {
   EXPECT_TRUE(waitFor([&] { return namesOf("persistentvolumeclaims", "db").size() == 3; }, 30s));
   EXPECT_THAT(namesOf("persistentvolumeclaims", "db"),
               ElementsAre("data-db-0-0", "data-db-0-1", "data-db-0-2"));
-  // whenDeleted is Retain.
+  // Deleting the group keeps the remaining claims, because whenDeleted defaults to Retain.
   ASSERT_EQ(cluster_.kubectl({"delete", "sfg", "db", "-n", ns_, "--timeout=60s"}).exit_code, 0);
   EXPECT_TRUE(waitFor([&] { return namesOf("services", "db").empty(); }, 30s));
   EXPECT_THAT(namesOf("pods", "db"), IsEmpty());
   EXPECT_THAT(namesOf("persistentvolumeclaims", "db"), SizeIs(3));
 }
 
-TEST_F(GroupLifeIt, AMovedMemberIsReplacedBeforeItLeaves) {
+TEST_F(GroupLifeIt, AMemberInOfflineReplicasIsReplacedByANewOrdinal) {
   createGroup("db", Json::object());
   await("db", "Ready", "True/AllReady");
   const std::size_t mark = auditMark(cluster_);
@@ -258,7 +259,8 @@ TEST_F(GroupLifeIt, ManualChangesToServicesAndBudgetsAreReverted) {
   await("db", "BudgetsSynced", "True/Synced");
 }
 
-// One pod has no owner, and the other belongs to another controller.
+// Two existing pods have names that the group needs. One has no owner, and the other belongs to
+// another controller.
 TEST_F(GroupLifeIt, APodOfAnotherOwnerIsNotTouched) {
   createAll(cluster_, {{{"apiVersion", "v1"},
                         {"kind", "ConfigMap"},
@@ -315,7 +317,7 @@ TEST_F(GroupLifeIt, AnOfflineReplicaIsTheOneThatIsRemoved) {
 }
 
 // The leader stops last, whatever its ordinal.
-TEST_F(GroupLifeIt, ADeletedGroupStopsInOrderAndTheLastPolicyDecidesAboutClaims) {
+TEST_F(GroupLifeIt, ADeletedGroupStopsItsLeaderLastAndUsesItsLatestRetentionPolicy) {
   makeVolumes(3);
   Json spec = claims("Retain");
   spec["persistentVolumeClaimRetentionPolicy"]["whenDeleted"] = "Delete";

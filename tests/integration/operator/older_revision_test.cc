@@ -16,9 +16,9 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 using ::testing::SizeIs;
 
-// The name and data of a revision as the first operator version stored them. An operator that
-// computed others for the same spec would create a new revision and restart all pods. Never change
-// these (docs/decisions/0011).
+// The name and data of a ControllerRevision as the first operator version stored them. If a later
+// operator computed a different name or data for the same spec, it would create a new revision and
+// restart all pods. Never change these constants (docs/decisions/0011).
 constexpr const char* kRevision = "db-95f7vflxf5";
 constexpr const char* kData =
     R"({"renderVersion":1,"template":{"spec":{"containers":[{"image":"x:1","name":"main"}]}},)"
@@ -49,7 +49,7 @@ class OlderOperatorIt : public OperatorWorld {
     object["revision"] = 1;
     return object;
   }
-  // The golden file holds the pod db-1-2, so its shard and ordinal are replaced.
+  // Returns the pod of this shard and ordinal, derived from the pod db-1-2 in the golden file.
   Json pod(int shard, int ordinal) {
     const std::string of_shard = std::to_string(shard);
     const std::string of_ordinal = std::to_string(ordinal);

@@ -109,7 +109,8 @@ void OperatorWorld::judgeHistory() {
     EXPECT_TRUE(waitFor([&] { return watcher_->sawGo(uid); }, 20s)) << uid << " was not seen to go";
   for (const Change& change : watcher_->stop()) judge.see(change);
   expectNoneBroken(judge.violations(), ns_);
-  // If the judge missed evictions that the audit log shows, it would silently stop checking drains.
+  // Check that HistoryJudge saw every eviction in the audit log. If it missed some, its checks of
+  // drains would pass without testing anything.
   EXPECT_THAT(judge.evicted(), ::testing::IsSupersetOf(drained()));
 }
 
@@ -144,7 +145,7 @@ OperatorActions OperatorWorld::operatorActions() {
     if (!evicted && event.value("verb", "") != "delete") continue;
     const Json options = evicted ? request.value("deleteOptions", Json::object()) : request;
     actions.removed.insert(options.value("/preconditions/uid"_json_pointer, "without a uid"));
-    // Invariant I6: the operator never force-deletes a pod.
+    // The operator must never force-delete a pod (invariant I6 in docs/reference/statefulgroup.md).
     EXPECT_NE(options.value("gracePeriodSeconds", -1), 0) << "by force: " << object.dump();
   }
   return actions;
@@ -191,7 +192,8 @@ std::string OperatorWorld::condition(const std::string& name, const std::string&
 
 void OperatorWorld::await(const std::string& name, const std::string& type,
                           const std::string& value) {
-  // The status lags behind pods that others evict or delete, so AllReady is checked against them.
+  // The group's status can still say AllReady just after another client has evicted or deleted a
+  // pod. So also count the ready pods.
   const auto holds = [&] {
     return condition(name, type) == value &&
            (value != "True/AllReady" ||

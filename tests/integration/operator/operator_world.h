@@ -1,7 +1,8 @@
-// OperatorWorld: a fixture with a real etcd, kube-apiserver and controllers, simulated kubelets
-// of six nodes in three zones, stowage-scheduler, and stowage-operator with the permissions of its
-// role. After every test it checks that the API server refused nothing for a missing permission,
-// that no pod was deleted by force, and that HistoryJudge finds no violation.
+// OperatorWorld is a fixture that runs stowage-operator, with only its RBAC permissions, and
+// stowage-scheduler. It uses a real etcd, kube-apiserver and controllers, and simulated kubelets
+// for six nodes in three zones. After every test it checks that the operator lacked no permission
+// and force-deleted no pod. It also passes all object changes to HistoryJudge, which reports unsafe
+// actions, such as deleting a member that its shard needed.
 #pragma once
 
 #include <map>
@@ -17,9 +18,9 @@
 
 namespace stowage::testing {
 
-// The timeout for anything that normally takes moments. If a pod is recreated too early, the
-// disruption controller counts it as evicted for two minutes. The operator must prevent that
-// (docs/decisions/0012), so this timeout is shorter.
+// The timeout for waits that normally end quickly. It is deliberately below two minutes: if the
+// operator recreates an evicted pod too early, the disruption controller blocks evictions for that
+// long (docs/decisions/0012), and the test must then fail.
 inline constexpr std::chrono::seconds kPatience{90};
 
 class OperatorProcess final : public ServerProcess {
@@ -39,19 +40,19 @@ class OperatorWorld : public GroupApi {
   static std::unique_ptr<OperatorProcess> startOperator(
       std::vector<std::string> flags = {}, const std::vector<std::string>& environment = {});
 
-  // A group whose pods the scheduler places and the kubelets run; podUpdatePolicy is Recreate
-  // unless the patch has another.
+  // Creates a StatefulGroup from a default spec merged with `spec_patch`. podUpdatePolicy defaults
+  // to Recreate.
   void createGroup(const std::string& name, const Json& spec_patch);
   void changeGroup(const std::string& name, const Json& spec_patch);
   Json getGroup(const std::string& name);
-  // Returns the status and reason, such as "True/AllReady", or "" if the status is not of the
-  // group's current generation.
+  // Returns the condition's status and reason, such as "True/AllReady". Returns "" if the operator
+  // has not observed the group's current generation.
   std::string condition(const std::string& group, const std::string& type);
-  // Waits for a condition of the present generation; fails the test with the status when it does
-  // not come.
+  // Waits until condition() returns `value`. On a timeout, it fails the test and prints the group's
+  // status.
   void await(const std::string& group, const std::string& type, const std::string& value);
 
-  // For messages of failed tests: the status of the group, its budgets and its pods.
+  // Returns the status of the group, its PodDisruptionBudgets and its pods, for failure messages.
   std::string sightOf(const std::string& group);
 
   // Waits until the status is current and the operator has nothing left to do.
@@ -70,16 +71,16 @@ class OperatorWorld : public GroupApi {
   CommandResult evict(const std::string& pod);
   std::vector<std::string> eventsOf(const std::string& group, const std::string& reason);
 
-  // The operator's requests since `mark`, as entries of the audit log in the order of the answers.
-  // Without those for leases, events and access reviews.
+  // Returns the audit log entries of the operator's requests since the log position `mark`, in the
+  // order of the responses. Omits requests for Leases, events, and token and access reviews.
   std::vector<Json> requests(std::size_t mark);
-  // The operator's writes to this namespace since `mark`, without events and leases: "create pods
-  // x".
+  // Returns the operator's writes to this namespace since `mark`, except for events and Leases. An
+  // entry looks like "create pods db-0-0".
   std::vector<std::string> operatorWrites(std::size_t mark);
-  // Pods that the operator evicted or deleted since `mark`, in order.
+  // Returns the pods that the operator has evicted or deleted since `mark`, in order.
   std::vector<std::string> removals(std::size_t mark);
 
-  // Ignores refused requests up to now.
+  // Prevents the 401 and 403 responses that the operator has received so far from failing the test.
   void forgetRefusals() { begin_ = auditMark(cluster_); }
 
   std::unique_ptr<OperatorProcess> operator_;
@@ -88,7 +89,7 @@ class OperatorWorld : public GroupApi {
  private:
   // Reads the operator's deletions and pod changes from the audit log.
   OperatorActions operatorActions();
-  // Pods that other clients have evicted.
+  // Returns the pods that clients other than the operator have evicted.
   std::set<std::string> drained();
   void judgeHistory();
 

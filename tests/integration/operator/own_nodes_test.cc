@@ -1,5 +1,6 @@
-// Groups with nodes of their own, on a real API server: overrides that select nodes for a shard,
-// groups that share no domain with others, and a node that is deleted while a member runs on it.
+// Tests StatefulGroups on dedicated nodes, on a real API server: shardOverrides that select nodes
+// for one shard, groups that need a topology domain for themselves, and the deletion of a node on
+// which a member runs.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -29,8 +30,8 @@ class OwnNodesIt : public OperatorWorld {
     for (const std::string& node : nodes_)
       (void)cluster_.kubectl({"delete", "node", node, "--ignore-not-found"});
   }
-  // Adds tainted nodes that only the pods of atHome() can use. The nodes alternate between two
-  // cells.
+  // Adds tainted nodes that only pods with the spec from atHome() can use. The nodes alternate
+  // between two topology domains, called cells.
   void addNodes(int count) {
     std::vector<Json> nodes;
     for (int i = 0; i < count; ++i) {
@@ -90,8 +91,8 @@ TEST_F(OwnNodesIt, OverridesChangeThePodsOfTheirShardOnly) {
   }
 }
 
-// There are only two cells, so the third group waits until one is free, although it does not ask
-// for exclusivity itself.
+// Two exclusive groups occupy both cells. So a third group must wait until a cell is free, even
+// though it is not exclusive itself.
 TEST_F(OwnNodesIt, AnExclusiveDomainHasPodsOfOneGroup) {
   addNodes(6);
   Json modest;
@@ -124,7 +125,8 @@ TEST_F(OwnNodesIt, AnExclusiveDomainHasPodsOfOneGroup) {
   EXPECT_EQ(cellsOf("third"), free);
 }
 
-// Kubernetes ends the pod without manual steps, and the operator only recreates the member.
+// The pod garbage collector cleans up the pod of the deleted node, so the operator only has to
+// recreate it.
 TEST_F(OwnNodesIt, AMemberOfADeletedNodeIsRecreatedElsewhere) {
   addNodes(4);
   Json spec;

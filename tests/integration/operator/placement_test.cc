@@ -1,5 +1,5 @@
-// The nodes that members get when the operator and the scheduler work together, on a real API
-// server.
+// Tests on which nodes the operator and the scheduler together place a StatefulGroup's members, on
+// a real API server.
 #include <gmock/gmock.h>
 
 #include "integration/operator/operator_world.h"
@@ -39,7 +39,8 @@ class MemberPlacementIt : public OperatorWorld {
   std::vector<std::string> nodes_;
 };
 
-// Without failure domains the group is not spread, so Packing puts its members together.
+// Without failure domains and leaderSpread, the scheduler's Packing plugin puts all members on one
+// node.
 TEST_F(MemberPlacementIt, WithLeaderSpreadTheFirstMembersRunOnDifferentNodes) {
   const Json spec = {
       {"shards", 3}, {"replicas", 1}, {"topology", {{"failureDomains", Json::array()}}}};
@@ -65,8 +66,9 @@ TEST_F(MemberPlacementIt, ByDefaultShardsDoNotShareNodes) {
   EXPECT_THAT(nodesOf("db"), SizeIs(6));
 }
 
-// Other pods are waiting for capacity on each of the group's nodes. They must not get it while a
-// member is being recreated for an update (strimzi/proposals#236, kubernetes#49906).
+// Pending pods would fit on each of the group's nodes if its member were gone. They must not take
+// that capacity while the member's pod is recreated for an update (strimzi/proposals#236,
+// kubernetes#49906).
 TEST_F(MemberPlacementIt, AnUpdatedMemberReturnsToItsNode) {
   addSmallNodes(3);
   Json spec = imagePatch("example.test/db:1");

@@ -1,4 +1,5 @@
-// Policies in the spec that allow or forbid an action, on a real API server.
+// Tests the policies that allow or forbid the operator's actions, on a real API server: those in
+// the StatefulGroup's spec, admission policies and quotas.
 #include <gmock/gmock.h>
 
 #include "integration/operator/operator_world.h"
@@ -43,8 +44,8 @@ TEST_F(PoliciesIt, WithInPlaceOnlyAChangeThatNeedsANewPodWaits) {
   EXPECT_THAT(removals(mark), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
 }
 
-// Two of three pods are unready. By default the budget protects them too, and with AlwaysAllow only
-// the ready one.
+// Two of three pods are unready. By default the PodDisruptionBudget blocks the eviction of unready
+// pods too. With AlwaysAllow it protects only the ready pod.
 TEST_F(PoliciesIt, WithAlwaysAllowUnreadyPodsCanBeEvicted) {
   createGroup("db", Json::object());
   awaitRest("db");
@@ -147,7 +148,8 @@ TEST_F(PoliciesIt, AMemberWhoseResizeExceedsTheQuotaKeepsItsPod) {
   EXPECT_EQ(uids("db"), before);
 }
 
-// All quotas refuse a fourth pod, and the API server's error names only one of them.
+// Each of the three quotas would refuse an additional pod, but the API server's error names only
+// one quota. So the operator must check the other quotas itself.
 TEST_F(PoliciesIt, AMemberIsRecreatedOnlyIfAllQuotasAllowItsNextPod) {
   const auto withCpu = [](const char* cpu) {
     Json patch = imagePatch("example.test/db:1");

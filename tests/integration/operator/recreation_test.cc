@@ -1,5 +1,5 @@
-// Available members that could not be recreated keep their pods, on a real API server with its
-// claim protection, quotas and admission.
+// Tests that the operator does not delete a healthy member's pod if it could not create the
+// replacement. The API server, claim protection, quotas and admission are real.
 #include <gmock/gmock.h>
 
 #include "integration/operator/volume_world.h"
@@ -69,7 +69,8 @@ class RecreationIt : public VolumeWorld {
   }
 };
 
-// In kubernetes#89910, each pod restart of a StatefulSet loses the data of such a claim.
+// A terminating claim is deleted as soon as its pod is gone, so a StatefulSet loses the data at the
+// next pod restart (kubernetes#89910).
 TEST_F(RecreationIt, AnUpdateWaitsForClaimsThatAreBeingDeleted) {
   makeVolumes(4);
   createGroup("db", withVolume("1Gi", "slow"));
@@ -82,7 +83,7 @@ TEST_F(RecreationIt, AnUpdateWaitsForClaimsThatAreBeingDeleted) {
   await("db", "Progressing", "False/RecreationBlocked");
   awaitMessage("Progressing", "claim data-db-0-2 is being deleted");
   EXPECT_THAT(removals(mark), IsEmpty());
-  // With this annotation, the user asks for an empty volume.
+  // With this annotation, the user explicitly replaces the pod, which then gets an empty volume.
   run({"annotate", "pod", "db-0-1", "stowage.dev/replace=now"});
   EXPECT_TRUE(waitFor(
       [&] {

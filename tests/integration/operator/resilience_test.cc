@@ -1,5 +1,5 @@
-// Operators that crash, lose their lease, run twice, watch one namespace only, or find no
-// CustomResourceDefinition.
+// Tests the operator when it crashes, loses its Lease, runs twice, watches only one namespace, or
+// finds no CustomResourceDefinition.
 #include <gmock/gmock.h>
 
 #include <csignal>
@@ -51,9 +51,9 @@ TEST_F(OperatorResilienceIt, TwoOperatorsWithoutALeaseDoNoHarm) {
   ASSERT_TRUE(other->waitReady());
   const std::size_t mark = auditMark(cluster_);
   changeGroup("db", imagePatch("example.test/db:2"));
-  // The slower operator's eviction can reach a recreated pod. The UID precondition fails, but the
-  // budget then counts the pod as evicted for two minutes (docs/decisions/0012). This can happen
-  // more than once per shard.
+  // The slower operator may try to evict a pod that has already been recreated. The UID
+  // precondition fails, but the PodDisruptionBudget still counts the pod as evicted for two minutes
+  // (docs/decisions/0012). This can happen more than once per shard, so the timeout is long.
   EXPECT_TRUE(waitFor([&] { return condition("db", "Ready") == "True/AllReady"; }, 420s))
       << sightOf("db");
   // Each pod was removed once.
@@ -74,8 +74,9 @@ TEST_F(OperatorResilienceIt, ARolloutCompletesAlthoughTheOperatorIsKilledRepeate
   EXPECT_THAT(removals(mark), SizeIs(6));
 }
 
-// This test scales instead of updating. The disruption controller knows evicted pods only by name,
-// so it counts a pod that was recreated during the outage as evicted for two minutes.
+// This test scales the group instead of updating it, to avoid evictions. The disruption controller
+// tracks evicted pods only by name, so it would count a pod that was recreated during the outage as
+// evicted for two minutes.
 TEST_F(OperatorResilienceIt, ReconcilesAfterAnOutageOfTheApiServer) {
   createGroup("db", Json::object());
   await("db", "Ready", "True/AllReady");
@@ -89,8 +90,9 @@ TEST_F(OperatorResilienceIt, ReconcilesAfterAnOutageOfTheApiServer) {
   forgetRefusals();
 }
 
-// The outage also stops the controllers. If they miss an evicted pod's deletion, they count its
-// successor as evicted, and the rollout continues two minutes later (docs/decisions/0012).
+// The outage also interrupts the disruption controller. If it misses an evicted pod's deletion, it
+// counts the replacement pod as evicted, and the rollout continues two minutes later
+// (docs/decisions/0012).
 TEST_F(OperatorResilienceIt, ACrashOfTheApiServerDuringARolloutOnlyDelaysIt) {
   createGroup("db", Json::object());
   awaitRest("db");
@@ -126,8 +128,8 @@ TEST_F(OperatorResilienceIt, ReportsAMissingDefinitionAndWaitsForIt) {
   await("db", "Ready", "True/AllReady");
 }
 
-// Deleting the CustomResourceDefinition stops its groups in order. The same operator process works
-// once it is installed again.
+// When the CustomResourceDefinition is deleted, the operator shuts down the groups' pods in order.
+// When it is installed again, the operator must resume without a restart.
 TEST_F(OperatorResilienceIt, ReconcilesAfterTheDefinitionWasDeletedAndInstalledAgain) {
   createGroup("db", Json::object());
   awaitRest("db");
@@ -156,7 +158,8 @@ TEST_F(OperatorResilienceIt, ReconcilesAfterTheDefinitionWasDeletedAndInstalledA
   EXPECT_EQ(operator_->get("/readyz").status, 200);
 }
 
-// The operator must need no permissions beyond those of the chart's roles for one namespace.
+// With --namespace, the operator must send no request for another namespace, because the chart then
+// grants it a Role in that namespace only.
 TEST_F(OperatorResilienceIt, WithTheNamespaceFlagGroupsInOtherNamespacesAreIgnored) {
   operator_.reset();
   const std::string elsewhere = ns_ + "-elsewhere";

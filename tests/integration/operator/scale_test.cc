@@ -1,7 +1,7 @@
-// Measures many groups at once: the time until all are ready, the time to act on a change, the API
-// calls, and the memory. Without changes, even after a restart, the operator must write nothing and
-// read only through its watches. STOWAGE_GROUPS (default 20) sets the number of groups, each with
-// three shards of three members. The times are printed, not checked.
+// Measures the operator with many StatefulGroups: the time until all are ready, the time to act on
+// a change, the API calls, and the memory. While nothing changes, the operator must write nothing
+// and read only through its watches, even after a restart. STOWAGE_GROUPS (default 20) sets the
+// number of groups, each with three shards of three members. The times are printed, not checked.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -129,7 +129,8 @@ class ManyGroupsIt : public OperatorWorld {
     EXPECT_THAT(operatorWrites(restart), IsEmpty());
     std::vector<std::string> calls;
     for (const Json& request : requests(mark)) {
-      // Watches last for minutes, however many groups there are.
+      // Ignore watches, because they are renewed only every few minutes, regardless of the number
+      // of groups.
       if (request["verb"] != "watch") calls.push_back(request.value("requestURI", ""));
     }
     EXPECT_THAT(calls, IsEmpty());

@@ -1,5 +1,5 @@
-// Rolling updates on a real API server: their order, budgets, partitions, and rollouts that fail
-// and recover.
+// Tests rolling updates of StatefulGroups on a real API server: their order, PodDisruptionBudgets,
+// partitions, and rollouts that fail and recover.
 #include <gmock/gmock.h>
 
 #include "integration/operator/operator_world.h"
@@ -47,7 +47,7 @@ TEST_F(GroupUpdatesIt, LabelsReachPodsWithoutARestart) {
     EXPECT_EQ(pod["metadata"]["labels"]["tier"], "gold") << name;
 }
 
-// A StatefulSet needs a manual pod deletion here (kubernetes#67250).
+// In the same situation, a StatefulSet stays stuck until a user deletes the pod (kubernetes#67250).
 TEST_F(GroupUpdatesIt, RevertingTheTemplateEndsAStuckRolloutWithoutManualSteps) {
   createGroup("db", Json::object());
   await("db", "Ready", "True/AllReady");

@@ -1,5 +1,6 @@
-// VolumeWorld: an AgentWorld with volumes for the claims "data" of group "db", which the real
-// volume controller binds. The test plays the storage driver.
+// VolumeWorld extends the fixture AgentWorld with PersistentVolumes for the claim template "data"
+// of the StatefulGroup "db". The real volume controller binds them, and the test acts as the
+// storage driver.
 #pragma once
 
 #include <string>
@@ -12,18 +13,19 @@ class VolumeWorld : public AgentWorld {
  protected:
   void TearDown() override;
 
-  // A claim of class "expandable" for each member.
+  // Returns a spec patch that gives each member a claim of the StorageClass "expandable".
   static Json withVolume(const char* storage, const char* attributes_class);
-  // Creates the StorageClass, and that number of volumes with 1Gi and attributes class "slow".
+  // Creates the StorageClass and `volumes` PersistentVolumes, each with 1Gi and the
+  // VolumeAttributesClass "slow".
   void makeVolumes(int volumes);
   Json claim(int ordinal);
   std::string claimUid(int ordinal);
   std::string requested(int ordinal);
   // Patches the status of the claim, as the driver does.
   void setClaimStatus(int ordinal, const Json& status);
-  // The driver reports that the volume has this size and attributes class.
+  // Writes this size and VolumeAttributesClass into the claim's status, as the driver does.
   void setVolume(int ordinal, const char* storage, const char* attributes_class);
-  // Deletes the volume: the phase of the claim becomes Lost.
+  // Deletes the claim's volume, and waits until the claim's phase is Lost.
   void loseVolume(int ordinal);
   void deletePods(std::initializer_list<int> ordinals);
 

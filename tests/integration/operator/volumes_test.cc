@@ -1,5 +1,5 @@
-// Volume expansion and volumes that cannot be provided, on a real API server. The test plays the
-// storage driver; the StorageClass, the volumes and the binding are real.
+// Tests how a StatefulGroup expands volumes and replaces lost ones, on a real API server. The test
+// acts as the storage driver. The StorageClass, the volumes and their binding are real.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -30,7 +30,7 @@ class GroupVolumesIt : public VolumeWorld {
     });
     return writes;
   }
-  // How many of the operator's patches of claims ended in a conflict since `mark`.
+  // Counts the operator's claim patches since `mark` that failed with a conflict.
   std::size_t claimConflicts(std::size_t mark) {
     std::size_t conflicts = 0;
     for (const Json& event : requests(mark)) {
@@ -138,8 +138,9 @@ TEST_F(GroupVolumesIt, AnInfeasibleExpansionCanBeReverted) {
   awaitRest("db");
 }
 
-// The kubelet gets two minutes to grow the file system online. Then a new pod mounts the volume.
-TEST_F(GroupVolumesIt, AFileSystemThatGrowsOfflineGetsANewPod) {
+// The operator waits two minutes for the kubelet to expand the file system online. It then
+// recreates the pod, so that the volume is mounted again.
+TEST_F(GroupVolumesIt, APodIsRecreatedIfItsFileSystemResizeStaysPending) {
   create("Online");
   const auto before = uids("db");
   const std::size_t mark = auditMark(cluster_);
@@ -171,7 +172,7 @@ TEST_F(GroupVolumesIt, AMemberGetsANewVolumeForALostOne) {
   const std::string before = claim(1)["metadata"]["uid"];
   const std::string other = claim(0)["metadata"]["uid"];
   loseVolume(1);
-  EXPECT_EQ(claim(1)["metadata"]["uid"], before);  // kept while its member serves
+  EXPECT_EQ(claim(1)["metadata"]["uid"], before);  // The claim is kept while its pod is ready.
   deletePods({1});
   EXPECT_TRUE(waitFor(
       [&] {
@@ -224,7 +225,8 @@ TEST_F(GroupVolumesIt, NoVolumeIsReplacedWhileMoreAreLostThanMaxReplacementsPerS
   EXPECT_THAT(eventsOf("db", "ReplacementStarted"), SizeIs(2));
 }
 
-// The operator expands the claim of a recreated pod before it creates the pod, and no other claim.
+// When a pod is recreated, the operator expands its claim before it creates the new pod. The other
+// claims stay unchanged.
 TEST_F(GroupVolumesIt, WithOnRecreateClaimsAreExpandedWithTheNextPod) {
   create("OnRecreate");
   const auto before = uids("db");

@@ -8,7 +8,7 @@ namespace stowage::testing {
 
 using Json = nlohmann::json;
 
-// Both schedulers run under this name.
+// kube-scheduler and Stowage both use this schedulerName, each on its own API server.
 constexpr const char* kScenarioScheduler = "stowage-scheduler";
 
 Json nodeOf(const std::string& name, const Json& brief);

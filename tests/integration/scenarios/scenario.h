@@ -16,8 +16,8 @@ struct Deviation {
   std::string line;  // Text that must appear in deviations.md.
   std::string kube;  // kube-scheduler's message.
   std::string stowage;
-  // Used instead of `kube` and `stowage` for an event that kube-scheduler only sometimes writes,
-  // depending on timing. This is the event's note.
+  // The note of an event that kube-scheduler writes only sometimes, depending on timing. If it is
+  // set, `kube` and `stowage` are not used.
   std::string kube_may_say;
 };
 

@@ -74,8 +74,9 @@ std::string configWith(const std::string& kubeconfig) {
   return config.replace(config.find(place), place.size(), kubeconfig);
 }
 
-// Returns the minor version of kube-scheduler and both API servers, which K8S selects. Stowage
-// emulates no version before 1.35, so for an older K8S the default version is used instead.
+// Returns the Kubernetes minor version of kube-scheduler and both API servers, from the environment
+// variable K8S. Stowage cannot emulate a kube-scheduler older than 1.35, so an older K8S is
+// replaced with the default version.
 int minorOfScenarios() {
   static const int minor = [] {
     const int wanted = minorOf(kubernetesVersion());
@@ -197,8 +198,8 @@ void checkDeviations(const Scenario& scenario, const Side::Seen& upstream) {
   }
 }
 
-// The result of one run of a scenario. `upstream` and `ours` are empty if all expectations were
-// met.
+// The result of one run of a scenario. `upstream` and `ours` describe the first failure with
+// kube-scheduler and with Stowage, and are empty if all expectations were met.
 struct Scenarios::Played {
   std::string upstream, ours;
   bool equal = false;

@@ -20,7 +20,8 @@ class Side {
 
   // Runs all steps. Returns a description of the first failure, or "" if there is none.
   std::string play(const Scenario& scenario);
-  // The current state, in which known deviations are counted and replaced with Stowage's messages.
+  // A snapshot of the cluster that can be compared with the other side's. kube-scheduler's messages
+  // that are known to differ are counted, and replaced with Stowage's messages.
   struct Seen {
     Json snapshot;
     std::vector<int> deviations;  // How often each of the scenario's deviations occurred.

@@ -69,7 +69,7 @@ std::size_t auditMark(ControlPlane& cluster);
 // Returns the user's requests that got a 401 or 403 since `mark` in the audit log.
 std::vector<std::string> refusedRequests(ControlPlane& cluster, const std::string& user,
                                          std::size_t mark);
-// A successful write to a pod. podWrites() returns those of one user since `mark` in the audit log,
+// A successful write to a pod. podWrites() returns one user's writes since `mark` in the audit log,
 // in the order of the server's responses.
 struct PodWrite {
   std::string verb;         // "create", "patch" or "delete"
@@ -79,8 +79,9 @@ struct PodWrite {
 };
 std::vector<PodWrite> podWrites(ControlPlane& cluster, const std::string& user,
                                 const std::string& ns, std::size_t mark);
-// A binding or deletion of a pod. placements() returns those since `mark` in the audit log, in the
-// order of the responses. Times are the server's, in microseconds since the epoch.
+// A binding or deletion of a pod. placements() returns all bindings and deletions since `mark` in
+// the audit log, in the order of the responses. The times come from the API server's clock, in
+// microseconds since the epoch.
 struct Placement {
   std::string user;
   std::string pod;   // "ns/name"

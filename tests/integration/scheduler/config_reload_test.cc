@@ -144,8 +144,8 @@ TEST_F(ConfigReloadIt, StatuszAndFlagzShowTheStateAndTheFlags) {
   EXPECT_THAT(status,
               HasSubstr("Paths: /configz /debug /explain /flagz /healthz /livez /metrics /readyz "
                         "/statusz\n"));
-  // The process has just started. Misreading the kernel's clock would give years, or the machine's
-  // uptime.
+  // The process has just started. If it computed its start time wrongly, it would report an uptime
+  // of years, or the machine's uptime.
   EXPECT_THAT(status, ::testing::ContainsRegex("Up: 0 hr 0[0-2] min"));
   const std::string flags = scheduler_->get("/flagz", token_).body;
   EXPECT_THAT(flags, HasSubstr("\nconfig=" + file_ + "\n"));

@@ -96,7 +96,8 @@ TEST_F(CredentialsIt, AnExpiredTokenIsReportedOnceAndReplacedFromTheKubeconfig) 
   EXPECT_THAT(ended, HasSubstr("replace it, and the program reads it again"));
 
   giveToken("second-anchor");
-  // The refused call may have been an event, which is not retried, so cause another call.
+  // The refused request may have been for an event, which the scheduler does not retry. So create
+  // another pod to cause a new request.
   createPod(pods++);
   EXPECT_TRUE(waitFor([&] { return boundPods(cluster_, ns_) == static_cast<std::size_t>(pods); },
                       60s, 200ms))

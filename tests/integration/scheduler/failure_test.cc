@@ -56,8 +56,8 @@ class SchedulerUnderFailure : public ::testing::Test {
     const Json lease = getObject(cluster_, {"lease", "stowage-scheduler", "-n", "kube-system"});
     return lease.is_object() ? lease["spec"].value("holderIdentity", "") : "";
   }
-  // Checks that this process holds the lease, which may still name the scheduler of an earlier
-  // test.
+  // Returns whether this scheduler holds the Lease. A non-empty holder is not enough, because it
+  // may be the scheduler of an earlier test.
   bool leads(SchedulerProcess& scheduler) {
     const std::string name = holder();
     return !name.empty() &&
@@ -169,7 +169,8 @@ TEST_F(SchedulerUnderFailure, SchedulingResumesAfterTheApiServerRestarts) {
   expectBoundExactlyOnce(20);
 }
 
-// The API server answers 500, which does not say whether the pod is bound.
+// The API server answers the binding with a 500, so the scheduler cannot tell from the response
+// whether the pod is bound.
 TEST_F(SchedulerUnderFailure, APodsConditionReportsAnUnreachableBindingWebhook) {
   createNodes(1);
   Json webhook = Json::parse(R"({"name": "down.example.test", "failurePolicy": "Fail",

@@ -144,8 +144,8 @@ TEST_F(SchedulerOnRealApi, PodsPendingAtStartupAreTriedInCreationOrder) {
     return getObject(cluster_, {"pod", pod, "-n", ns_})["metadata"]["creationTimestamp"];
   };
   const Json older = created("b-older");
-  // Creation timestamps have whole seconds, so recreate the pod until its timestamp is the later
-  // one.
+  // Creation timestamps have a resolution of one second, so recreate the second pod until its
+  // timestamp is later than the first pod's.
   ASSERT_TRUE(waitFor(
       [&] {
         createAll(cluster_, {podManifest(ns_, "a-younger", "stowage-scheduler", "1", "64Mi")});

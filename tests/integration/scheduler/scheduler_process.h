@@ -19,7 +19,8 @@ struct SchedulerFlags {
   std::string identity = "stowage-scheduler";  // The scheduler authenticates as this user.
   std::string kubeconfig;  // If set, this kubeconfig is used instead of `identity`.
   bool leader_elect = false;
-  // Recomputes every cached decision, which is too slow for large tests.
+  // Makes the scheduler verify every cached decision by recomputing it. This is too slow for large
+  // tests.
   bool verify_caches = true;
   std::string lease_namespace = "kube-system";
   std::vector<std::string> extra;

@@ -256,8 +256,9 @@ TEST_F(ManifestPodsIt, PredictedPodsAndClaimsMatchThoseOfARealCluster) {
   const auto manifest = input::readManifest(text, "generated", input::manifestOptions(before));
   ASSERT_TRUE(manifest.has_value()) << manifest.error().message();
 
-  // Creation timestamps have whole seconds, so wait until a new storage class counts as newer. Then
-  // wait until the caches of the admission plugins have the new objects.
+  // Creation timestamps have a resolution of one second, so wait until the StorageClass "young"
+  // will get a later timestamp than "aged". Then wait until the admission plugins' caches have the
+  // new objects.
   const auto aged = *before.objects.all<kubeapi::StorageClass>().at(0)->meta.creation_time;
   ASSERT_TRUE(testing::waitFor([&] { return std::chrono::system_clock::now() > aged + 1s; }, 60s));
   kubectl({"create", "-f", "-"}, kOfManifest);

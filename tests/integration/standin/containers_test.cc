@@ -1,4 +1,5 @@
-// Tests the container features of the stand-in for the kubelet, with pods that run shell scripts.
+// Tests how the stand-in kubelet (tests/controlplane/standin) runs containers as local processes.
+// The pods run shell scripts.
 #include <gmock/gmock.h>
 
 #include <filesystem>

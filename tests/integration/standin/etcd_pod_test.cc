@@ -1,5 +1,5 @@
-// Runs a real etcd in a pod on a stand-in node, and tests readiness, graceful termination,
-// persistent data and node failures.
+// Runs a real etcd in a pod under the stand-in kubelet (tests/controlplane/standin), and tests
+// readiness, graceful termination, persistent data and node failures.
 #include <gmock/gmock.h>
 
 #include "integration/standin/etcd_client.h"

@@ -1,7 +1,8 @@
-// StandIn provides nodes whose pods run as local processes. tests/controlplane/standin describes
-// its requirements and how it differs from a kubelet. The first instance builds that program, and a
-// failure to build or start it ends the test program. All processes end with this object or with
-// the test program. The control plane must outlive this object. Not thread safe.
+// StandIn runs a substitute for the kubelet, which provides nodes whose pods run as local
+// processes. tests/controlplane/standin has that program, and describes its requirements and how it
+// differs from a kubelet. The first StandIn builds the program. If the build or the start fails,
+// the test binary exits. All processes stop when this object is destroyed or the test binary exits.
+// The control plane must outlive this object. Not thread safe.
 #pragma once
 
 #include <map>

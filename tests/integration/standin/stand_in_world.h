@@ -1,5 +1,5 @@
-// StandInWorld is a fixture with a control plane, the persistent volume binder and two stand-in
-// nodes. No scheduler runs, so tests set nodeName themselves.
+// StandInWorld is a fixture with a control plane, the persistent volume binder and two nodes whose
+// pods run as local processes (see StandIn). No scheduler runs, so tests set nodeName themselves.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -27,7 +27,7 @@ TEST_F(GroupDefinition, ServerAndDecoderApplyTheSameDefaults) {
   const auto stored = create(kGroups, sent, false);
   ASSERT_TRUE(stored.has_value()) << stored.error().message;
   EXPECT_EQ((*stored)["spec"]["replicas"], 3);
-  // What the server filled in is what the decoder takes for absent fields.
+  // The decoder's defaults for absent fields must equal the defaults that the server applied.
   EXPECT_EQ(Json::parse(kubeapi::encodeSpec(decode(sent)->spec)), (*stored)["spec"]);
 }
 
@@ -82,15 +82,16 @@ TEST_F(GroupDefinition, AStatusUpdateKeepsTheGenerationAndFailsOnAStaleVersion) 
   EXPECT_EQ(again.error().code, base::Code::kConflict);
 }
 
-// Flux and Helm consider an object healthy if it has no observedGeneration.
-TEST_F(GroupDefinition, AGroupThatNoOperatorHasSeenIsBehindItsGeneration) {
+// observedGeneration defaults to -1, because Flux and Helm consider an object without that field
+// healthy.
+TEST_F(GroupDefinition, ObservedGenerationDefaultsToMinusOne) {
   ASSERT_TRUE(create(kGroups, group("db"), false).has_value());
   auto stored = get(pathOf(kGroups, "db"));
   ASSERT_TRUE(stored.has_value());
   EXPECT_EQ((*stored)["status"]["observedGeneration"], -1);
 }
 
-TEST_F(GroupDefinition, ScaleMeansReplicasOfEachShard) {
+TEST_F(GroupDefinition, KubectlScaleSetsTheReplicasPerShard) {
   ASSERT_TRUE(create(kGroups, group("db", {{"shards", 4}}), false).has_value());
   const auto scaled = cluster_.kubectl({"scale", "sfg/db", "--replicas=5", "-n", ns_});
   EXPECT_EQ(scaled.exit_code, 0) << scaled.output;

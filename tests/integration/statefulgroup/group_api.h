@@ -23,7 +23,7 @@ class GroupApi : public ::testing::Test {
   static void SetUpTestSuite();
   void SetUp() override;
 
-  // A StatefulGroup with that name whose spec is a minimal one, changed by `spec_patch` (RFC 7386).
+  // Returns a StatefulGroup manifest with a minimal spec, merged with `spec_patch` (RFC 7386).
   [[nodiscard]] Json group(const std::string& name, const Json& spec_patch = Json::object()) const;
 
   [[nodiscard]] std::string pathOf(const k8sclient::ResourceType& type,
@@ -31,7 +31,7 @@ class GroupApi : public ::testing::Test {
                                    const std::string& subresource = {}) const {
     return k8sclient::resourcePath(type, ns_, name, subresource);
   }
-  // Creates the object, or only dry-runs that. Returns the object as the server would store it.
+  // Creates the object, optionally as a dry run. Returns the object as the server would store it.
   k8sclient::ApiResult<Json> create(const k8sclient::ResourceType& type, const Json& object,
                                     bool dry_run);
   k8sclient::ApiResult<Json> patch(const std::string& path, const Json& patch,

@@ -1,5 +1,5 @@
-// RenderedObjects is a fixture that stores groups in the API server, and writes their rendered
-// objects as the operator does.
+// RenderedObjects is a fixture that stores StatefulGroups in the API server. It also creates the
+// objects that the operator renders for them, such as pods, claims and Services.
 #pragma once
 
 #include <string>
@@ -34,8 +34,8 @@ class RenderedObjects : public GroupApi {
   Json accepted(const k8sclient::ResourceType& type, const std::string& json, bool dry_run = true);
 };
 
-// Returns kEverything of the unit tests as a spec patch, without its priority classes, which do not
-// exist in this cluster.
+// Returns the unit tests' spec kEverything as a spec patch. Its priorityClassName fields are
+// removed, because those PriorityClasses do not exist in this cluster.
 Json everything();
 
 }  // namespace stowage::testing

@@ -1,5 +1,6 @@
-// Checks on a real kube-apiserver that rendered objects pass strict validation, that drift is
-// detected, that revisions are stored unchanged, and that in-place updates are accepted.
+// Tests the objects that the operator renders for a StatefulGroup, on a real kube-apiserver: they
+// pass strict validation, drift is detected, revisions are stored unchanged, and in-place updates
+// are accepted.
 #include <gmock/gmock.h>
 
 #include "integration/statefulgroup/rendered_objects.h"
@@ -154,8 +155,8 @@ TEST_F(Rendering, ClaimsFollowTheRetentionPolicy) {
   EXPECT_FALSE(patch(pathOf(kClaims, claim.name), Json::parse(*owned)).has_value());
 }
 
-// Both another client's edit and a change of the rendered object must be detected, and corrected by
-// a single write.
+// A live object drifts from the rendered object when another client edits it, or when the group's
+// spec changes. Both kinds of drift must be detected, and corrected with a single write.
 class Drift : public Rendering {
  protected:
   template <typename T>

@@ -219,8 +219,8 @@ Json claimWith(const char* place, const Json& value) {
   return spec;
 }
 
-// This template has its name only in the metadata. The API server then evaluates no rule, because a
-// required key is missing.
+// Returns a claim template with metadata.name instead of name, as in a StatefulSet. The API server
+// then reports the missing required field, and evaluates no validation rule.
 Json claimOfAStatefulSet() {
   Json spec = claimWith("/metadata/name", "data");
   spec["volumeClaimTemplates"][0].erase("name");
@@ -292,7 +292,7 @@ class GroupRules : public GroupApi {
   int created_ = 0;
 };
 
-TEST_F(GroupRules, AClaimTemplateOfAStatefulSetIsToldWhereItsNameBelongs) {
+TEST_F(GroupRules, AClaimTemplateWithItsNameOnlyInMetadataIsRefused) {
   expectRule(
       {"spec.volumeClaimTemplates[0].name: Required value", claim("1Gi"), claimOfAStatefulSet()});
 }
@@ -374,7 +374,7 @@ TEST_F(GroupRules, FieldsCopiedFromOtherKindsAreRefusedWithAHint) {
   for (const Rule& rule : copiedRules()) expectRule(rule);
 }
 
-// The tables above name every message of the CustomResourceDefinition.
+// Checks that the tables above cover every validation rule of the CustomResourceDefinition.
 TEST_F(GroupRules, EveryRuleIsTested) {
   std::ifstream file(sourcePath("lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml"));
   std::stringstream text;

@@ -1,8 +1,8 @@
 // Runs Stowage and the real kube-scheduler in one cluster while pods are created, preempted and
 // deleted. Two concurrent bindings can overcommit a node, because neither scheduler has seen the
-// other's yet. But Stowage must never overcommit a node by ignoring a binding that it had time to
-// see. The test replays the API server's audit log to check this. STOWAGE_SOAK_SECONDS sets the
-// duration (default 20).
+// other's binding yet. But Stowage must never overcommit a node by ignoring a binding that it had
+// time to see. The test replays the API server's audit log to check this. STOWAGE_SOAK_SECONDS sets
+// the duration (default 20).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -36,8 +36,8 @@ std::chrono::seconds soakTime() {
   return std::chrono::seconds(text == nullptr || *text == 0 ? 20 : std::atoi(text));
 }
 
-// Replays the bindings and deletions, and decides for each of Stowage's bindings that overcommitted
-// a node whether a race excuses it.
+// Replays the bindings and deletions. Whenever a binding by Stowage overcommits a node, it checks
+// whether the cause was a race with kube-scheduler.
 class Playback {
  public:
   explicit Playback(std::map<std::string, std::int64_t> milli) : milli_(std::move(milli)) {}
@@ -96,8 +96,8 @@ class Playback {
       ++theirs_over;
       return;
     }
-    // Discount kube-scheduler's bindings, newest first, until the pod fits. The last one discounted
-    // is the oldest binding that Stowage must have missed.
+    // Subtract kube-scheduler's bindings from the node's usage, newest first, until the pod fits.
+    // The last binding subtracted is the oldest that Stowage must have missed.
     std::sort(foreign.begin(), foreign.end(),
               [](const Held& a, const Held& b) { return a.answered_us > b.answered_us; });
     std::int64_t without = sum;

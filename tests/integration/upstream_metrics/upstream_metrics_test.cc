@@ -152,8 +152,8 @@ class UpstreamMetrics : public ::testing::Test {
     EXPECT_TRUE(waitFor(
         [&] { return scheduledCondition(cluster_, ns_, "giant-" + scheduler).is_object(); }, 30s));
   }
-  // Creates and deletes more pods, because both schedulers only sample the durations of plugins and
-  // queueing hints.
+  // Creates and deletes ten more pods. Both schedulers record the durations of plugins and queueing
+  // hints for only a sample of calls, so those metrics appear only after many pods.
   void letPassBy(const std::string& scheduler, int turn) {
     std::vector<Json> pods;
     std::vector<std::string> leaving = {"delete", "pods", "-n", ns_, "--grace-period=0", "--force"};
