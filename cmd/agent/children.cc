@@ -23,7 +23,7 @@ namespace {
 
 using serving::UniqueFd;
 
-constexpr std::size_t kKeptOutput = 64 * 1024;  // equal to the capacity of a pipe
+constexpr std::size_t kKeptOutput = 64 * 1024;  // This equals the capacity of a pipe.
 constexpr std::size_t kKeptLastOutput = 4096;
 constexpr int kStopCheckMilliseconds = 100;
 
@@ -38,8 +38,8 @@ Pipe openPipe() {
   return {UniqueFd(ends[0]), UniqueFd(ends[1])};
 }
 
-// Reads only once, so that a command that never stops writing cannot keep the caller from its
-// deadline.
+// Calls read() only once, so that a command that never stops writing cannot make the caller miss
+// its deadline.
 void readOutput(UniqueFd& from, bool standard_output, CommandResult& result) {
   if (!from.valid()) return;
   std::string piece(kKeptOutput, '\0');
@@ -60,7 +60,7 @@ std::vector<char*> pointersTo(std::vector<std::string>& texts) {
   return pointers;
 }
 
-// Returns an errno, or 0.
+// Returns 0 on success, and an errno value otherwise.
 int spawnInGroup(pid_t& pid, std::vector<std::string> command, const Variables& environment,
                  int out, int err) {
   std::vector<std::string> variables;
@@ -70,7 +70,8 @@ int spawnInGroup(pid_t& pid, std::vector<std::string> command, const Variables& 
   posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
   posix_spawn_file_actions_adddup2(&files, out, STDOUT_FILENO);
   posix_spawn_file_actions_adddup2(&files, err, STDERR_FILENO);
-  // The agent blocks and ignores signals. The command must not inherit that.
+  // Reset the signal mask and handlers, so that the command does not inherit the signals that the
+  // agent blocks or ignores.
   sigset_t none;
   sigemptyset(&none);
   sigset_t all;
@@ -157,12 +158,13 @@ CommandResult Children::run(const std::vector<std::string>& command, const Varia
     readOutput(out.read, true, result);
     readOutput(err.read, false, result);
   }
-  // Hold the lock, or the reaper could report this signal as the command's own end.
+  // Take the lock before the kill, so that the reaper thread cannot record our SIGKILL as the
+  // command's exit status.
   const base::MutexLock lock(mutex_);
   ::kill(-pid, SIGKILL);
   const std::optional<int> status = running_.at(pid).status;
   running_.erase(pid);
-  if (!status) ::kill(pid, SIGKILL);  // it may have left its group
+  if (!status) ::kill(pid, SIGKILL);  // The command may have left its process group.
   result.failure = status                  ? failureOf(*status)
                    : stop.stop_requested() ? "the agent is stopping"
                                            : "killed after timeoutSeconds";

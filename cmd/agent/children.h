@@ -20,9 +20,9 @@
 namespace stowage::agent {
 
 struct CommandResult {
-  std::string failure;      // For example "exit code 3". It is empty after a success.
-  std::string output;       // the start of standard output
-  std::string last_output;  // the end of standard output and standard error
+  std::string failure;      // Why the command failed, such as "exit code 3", or "" on success.
+  std::string output;       // The first bytes of standard output.
+  std::string last_output;  // The last bytes of standard output and standard error combined.
 };
 
 class Children {
@@ -32,15 +32,15 @@ class Children {
   Children(const Children&) = delete;
   Children& operator=(const Children&) = delete;
 
-  // The command gets a process group. The group is killed at `deadline`, on `stop`, and when the
-  // command has ended.
+  // Runs the command in its own process group, and waits for it. The whole group is killed when the
+  // command exits, when `deadline` passes, or when `stop` is requested.
   CommandResult run(const std::vector<std::string>& command, const Variables& environment,
                     base::SteadyTime deadline, const std::stop_token& stop);
 
  private:
   struct Child {
-    int ended_fd;               // an eventfd, readable once `status` is there
-    std::optional<int> status;  // of waitpid()
+    int ended_fd;               // An eventfd that becomes readable once `status` is set.
+    std::optional<int> status;  // The exit status from waitpid().
   };
   void reap(const std::stop_token& stop);
 

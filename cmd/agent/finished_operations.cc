@@ -15,7 +15,8 @@ namespace stowage::agent {
 
 namespace {
 
-// The operator has one operation for a member at a time, and never returns to a much older one.
+// Old entries can be dropped, because the operator runs one operation per member at a time and
+// never retries a much older one.
 constexpr std::size_t kRememberedOperations = 1000;
 
 }  // namespace

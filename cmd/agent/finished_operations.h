@@ -1,5 +1,6 @@
-// FinishedOperations: the last operations that have succeeded, in a file that outlives the agent's
-// container. Not thread safe.
+// FinishedOperations records the most recent operations that have succeeded, so that their hooks do
+// not run twice. It stores them in a file that survives a restart of the agent's container. It is
+// not thread safe.
 #pragma once
 
 #include <deque>
@@ -11,13 +12,13 @@ namespace stowage::agent {
 
 class FinishedOperations {
  public:
-  // Reads the file in `folder`. After an error, the agent cannot guarantee that an operation runs
-  // only once.
+  // Loads the file in `folder`, or creates it. If this fails, the agent cannot guarantee that an
+  // operation runs only once.
   static base::Result<FinishedOperations> open(const std::string& folder);
 
-  // A key has no line break.
+  // Keys must not contain line breaks.
   [[nodiscard]] bool contains(const std::string& key) const;
-  // After an error this process still remembers the key.
+  // Adds the key and saves the file. If saving fails, the key is still kept in memory.
   base::Status add(const std::string& key);
 
  private:

@@ -16,14 +16,16 @@ using kubeapi::hooks::Verdict;
 
 namespace {
 
-// The operator counts a call of more than a second as slow.
+// The wait is below one second, because the operator treats longer calls as slow.
 constexpr base::Duration kWaitInCall = std::chrono::milliseconds(750);
-// The operator moves the leader's label between two calls, so a switchover must not hold one up.
+// A switchover call returns quickly, because the operator can update the leader's role label only
+// between calls.
 constexpr base::Duration kWaitInSwitchover = std::chrono::milliseconds(50);
-// The operator calls again after five seconds. An older result says nothing about the present.
+// The operator repeats its call after five seconds, so a result that is older than this is stale.
 constexpr base::Duration kResultLifetime = std::chrono::seconds(15);
 
-// Other output of a successful hook stays in the pod, because it may contain anything.
+// Returns the last line of a successful hook's output if that line reports a problem. The rest of
+// the output is not sent to the operator, because it may contain arbitrary data.
 std::string reportedProblem(const StepOutput& output) {
   constexpr std::size_t kLongest = 500;
   const std::string_view text = base::trimmed(output.text);
@@ -60,7 +62,8 @@ base::Result<kubeapi::hooks::Role> HookRunner::role(const std::stop_token& stop)
       base::log().warn("a hook failed", {{"hook", "role"}, {"error", failure}});
   }
   if (!role) return role;
-  // Patroni, for one, reports no term while it demotes a member.
+  // Reuse the last known term if the hook reports no term. Patroni, for example, omits the term
+  // while it demotes a member.
   if (role->term == 0) {
     role->term = last_term_;
   } else {
@@ -103,7 +106,7 @@ hookserver::Reply HookRunner::runOrReport(const Verb& verb,
   ended_.wait_for(lock, verb.lane == Verb::kSwitchover ? kWaitInSwitchover : kWaitInCall,
                   [&] { return !run.running || run.key != key; });
   if (finished_.contains(key)) return {};
-  // Another call may have taken the result.
+  // There is no result if the hook is still running, or if a concurrent call has consumed it.
   if (run.key != key || !run.result) {
     const bool failed = run.key == key && !run.last_failure.empty();
     return {Verdict::kWorking,
@@ -125,7 +128,8 @@ void HookRunner::start(const Verb& verb, const std::string& key, Hook hook, Vari
   run.hook = verb.hook;
   run.result.reset();
   try {
-    // This joins the thread of the previous run, which has released the mutex for good.
+    // The assignment joins the previous run's thread. That cannot deadlock, because the thread has
+    // already released the mutex and does not lock it again.
     run.thread = std::jthread([this, verb, hook = std::move(hook),
                                variables = std::move(variables)](const std::stop_token& stop) {
       finish(verb, execute(hook, variables, stop));
@@ -143,7 +147,8 @@ base::Result<StepOutput> HookRunner::execute(const Hook& hook, const Variables& 
   if (hook.unless) {
     const auto done = steps_.run(*hook.unless, variables, deadline, stop);
     if (done) return StepOutput();
-    // A step that would be killed at once must not begin.
+    // If `unless` has timed out or was cancelled, do not start the main step, because it would be
+    // killed at once.
     if (stop.stop_requested() || clock_.now() >= deadline)
       return base::fail(done.error().withPrefix("unless"));
   }

@@ -1,15 +1,18 @@
-// HookRunner: answers the operator's calls by running the pod's hooks.
+// HookRunner handles the operator's HTTP calls by running the hooks that are configured for this
+// pod.
 //
-// `role` runs during the call. The other hooks run in the background: a call waits briefly, and
-// then answers 202. `join`, `leave` and `removeShard` run one at a time, and do not start during a
-// `switchover`. A `switchover` does not wait for them, because its pod may be about to stop. None
-// of these four runs again once its operation has succeeded.
+// The `role` hook runs synchronously. All other hooks run in the background: a call waits briefly
+// for the result, and returns 202 if the hook is still running.
 //
-// A failure, or the result of `preDisruption` or `postRestart`, is reported to only one call. The
-// next call runs the hook again.
+// `join`, `leave` and `removeShard` run one at a time, and do not start during a `switchover`. A
+// `switchover` does not wait for those three hooks, because its pod may be about to stop. Once one
+// of these four hooks has succeeded, it does not run again for the same operation.
 //
-// HookRunner is thread safe. `steps` and `clock` must outlive it. Destroying it ends the hooks that
-// run in the background.
+// A failure of any hook, and any result of `preDisruption` or `postRestart`, is returned only once.
+// The next call runs the hook again.
+//
+// HookRunner is thread safe. `steps` and `clock` must outlive it. The destructor cancels the hooks
+// that are still running.
 #pragma once
 
 #include <array>
@@ -50,12 +53,12 @@ class HookRunner {
   bool switchoverRuns();
 
  private:
-  // The last run in a lane, which is a group of hooks that run one at a time.
+  // The state of the most recent run in a lane. A lane is a set of hooks that run one at a time.
   struct Run {
     std::string key;
     std::string hook;
     bool running = false;
-    std::optional<hookserver::Reply> result;  // It is kept until a call has reported it.
+    std::optional<hookserver::Reply> result;  // This is cleared once a call has returned it.
     std::string last_failure;                 // The last failure for the same key.
     base::SteadyTime ended;
     std::jthread thread;
@@ -75,9 +78,9 @@ class HookRunner {
   std::atomic<std::int64_t> last_term_ = 0;
   base::Mutex mutex_;
   std::condition_variable_any ended_;
-  std::string role_failure_ GUARDED_BY(mutex_);  // The last failure that was logged.
+  std::string role_failure_ GUARDED_BY(mutex_);  // The last logged failure of the role hook.
   FinishedOperations finished_ GUARDED_BY(mutex_);
-  // This is the last member, because its threads use the others until they are joined.
+  // This must be the last member, because its threads use the other members until they are joined.
   std::array<Run, 4> runs_ GUARDED_BY(mutex_);
 };
 

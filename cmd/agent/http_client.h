@@ -1,4 +1,4 @@
-// Sends single HTTP requests, each on its own connection. Thread safe.
+// A minimal HTTP client that opens a new connection for each request. It is thread safe.
 #pragma once
 
 #include <stop_token>
@@ -12,16 +12,16 @@ namespace stowage::agent {
 
 struct HttpTarget {
   std::string url;
-  std::string ca_file = {};  // empty: the CAs of the image
+  std::string ca_file = {};  // If this is empty, the container image's CAs are used.
   bool skip_verification = false;
 };
 
 // Returns a URL such as "https://10.0.0.7:7070", with brackets around an IPv6 address.
 std::string urlOfHost(const std::string& scheme, const std::string& host, const std::string& port);
 
-// Returns the response, whatever its status, or kTimeout if none arrives in time. The request's
-// target comes from the URL. It uses no proxy and follows no redirect. Errors do not quote the URL,
-// which may contain a password.
+// Returns the response, whatever its status code, or kTimeout if no response arrives in time. The
+// request's path and query are taken from `target.url`. Proxies are not used, and redirects are not
+// followed. Error messages omit the URL, because it may contain a password.
 base::Result<k8sclient::HttpResponse> sendRequest(const HttpTarget& target,
                                                   k8sclient::HttpRequest request,
                                                   base::Duration timeout,

@@ -13,10 +13,11 @@
 
 namespace {
 
-using namespace stowage;  // one file, nothing includes it
+using namespace stowage;  // This is safe, because no other file includes this one.
 
-// The image's nsswitch.conf and openssl.cnf may name modules, which a static program cannot load.
-// glibc has these two sources of names built in.
+// The container image's nsswitch.conf and openssl.cnf may refer to shared libraries, which this
+// statically linked program cannot load. Ignore both files, and resolve host names with "files" and
+// "dns", which are built into glibc.
 void ignoreModulesOfImage() {
 #ifdef __GLIBC__
   __nss_configure_lookup("hosts", "files dns");
@@ -24,7 +25,8 @@ void ignoreModulesOfImage() {
   OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
 }
 
-// Installs the program by a rename, because an earlier copy may still be running.
+// Copies this program into `folder`. It writes a temporary file and renames it, because an earlier
+// copy may still be running.
 int install(const std::filesystem::path& folder) {
   namespace fs = std::filesystem;
   const fs::path draft = folder / ".stowage-agent.new";

@@ -88,8 +88,8 @@ std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* con
       ->required();
   addServe(app, options);
   addPreStop(app, options);
-  // The arguments of the user's command bypass the parser, which would read meanings into brackets
-  // and dashes.
+  // The arguments after "--" are the user's command. They bypass the parser, which would interpret
+  // brackets and dashes in them.
   const auto* end = argv + argc;
   const auto* dashes = std::find(argv, end, std::string_view("--"));
   if (dashes != end) options.then_command.assign(dashes + 1, end);

@@ -1,4 +1,4 @@
-// Options: the parsed command line. Value type; parsing never prints and never exits.
+// The command-line options of stowage-agent. Parsing never prints or exits.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,8 @@ struct Options : program::CommonOptions {
   std::string state_dir = "/stowage/bin";
 
   int timeout_seconds = 20;
-  // The container's own preStop hook: at most one of these.
+  // These fields describe the user's original preStop hook, which runs after the wait. At most one
+  // of them is set.
   std::vector<std::string> then_command;
   std::int64_t then_sleep_seconds = 0;
   std::string then_http_get;

@@ -24,13 +24,13 @@ using hookserver::Handover;
 
 constexpr base::Duration kHandoverPoll = std::chrono::milliseconds(100);
 constexpr base::Duration kHandoverCallTimeout = std::chrono::seconds(3);
-// If the operator has not called switchover within this time, it never will: it is down, no member
-// can take over, or the kubelet is only restarting the container.
+// Stop waiting if the operator has not requested a switchover within this time. In that case the
+// operator is down, no other member can take over, or the kubelet is only restarting the container.
 constexpr base::Duration kUntilSwitchover = std::chrono::seconds(10);
-// The hook waits this long after the switchover, so that the leader's Service has moved before the
-// connections end.
+// The hook waits this long after the switchover, so that the leader's Service points to the new
+// leader before this member closes its client connections.
 constexpr base::Duration kLinger = std::chrono::seconds(1);
-// With an agent that does not report handovers, the hook cannot see when one has ended.
+// The hook waits for this fixed time if the agent does not report the progress of a handover.
 constexpr base::Duration kBlindWait = std::chrono::seconds(5);
 
 class HandoverWait {
@@ -81,7 +81,8 @@ class HandoverWait {
 
   base::Result<Handover> ask() {
     if (settings_.port == 0) return base::fail(base::Code::kUnsupported, "no HTTP");
-    // The certificate is self-signed, and the address is that of this pod.
+    // Skip certificate verification: the agent's certificate is self-signed, and the request goes
+    // to this pod's own IP address.
     const HttpTarget agent{urlOfHost(settings_.scheme, address_, std::to_string(settings_.port)) +
                                std::string(hookserver::kHandoverPath),
                            {},
@@ -122,8 +123,9 @@ std::string waitForHandover(const Options& options, const std::string& address,
       .wait();
 }
 
-// Like the kubelet, this treats any status as success and does not verify the certificate. The
-// kubelet ends the hook when the grace period expires.
+// Runs the user's httpGet preStop hook. Like the kubelet, it treats any status code as success and
+// does not verify the certificate. It needs no short timeout, because the kubelet ends the hook
+// when the grace period expires.
 base::Status sendHttpGet(const std::string& json, const std::string& address) {
   const nlohmann::json get = k8sclient::parseBoundedJson(json);
   k8sclient::HttpRequest request;
@@ -160,7 +162,7 @@ int preStop(const Options& options) {
   std::signal(SIGPIPE, SIG_IGN);
   base::SystemClock clock;
   const std::string address = valueOf(ownVariables(), "STOWAGE_POD_IP");
-  // Whatever ends the wait, the container's own hook runs.
+  // The user's original preStop hook runs regardless of why the wait has ended.
   program::complain(kProgram, waitForHandover(options, address, clock), 0);
   if (!options.then_command.empty()) return becomeCommand(options.then_command);
   clock.sleepFor(std::chrono::seconds(options.then_sleep_seconds), {});

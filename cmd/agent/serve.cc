@@ -17,7 +17,8 @@ namespace stowage::agent {
 
 namespace {
 
-// The kubelet renews the token, so each request reads it again.
+// Fetches the public keys that verify service account tokens from the API server. The agent's own
+// token is read for each request, because the kubelet rotates it.
 base::Result<std::string> readKeySet(const std::string& server, const std::string& api_dir,
                                      const std::stop_token& stop) {
   const auto token = k8sclient::readFile(api_dir + "/token");
@@ -48,7 +49,8 @@ hookserver::HookAccess::Options accessOptions(const Options& options, const Vari
           }};
 }
 
-// Members are destroyed in reverse: the server first, the reaper last.
+// The order of the members matters: they are destroyed in reverse, so the server stops first and
+// `children_` reaps processes until the end.
 class Sidecar final : public program::Service {
  public:
   Sidecar(const Options& options, const Variables& own, const hookserver::ListenOptions& listen,

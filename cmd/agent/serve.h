@@ -1,11 +1,11 @@
-// `stowage-agent serve`: the sidecar that answers the operator.
+// `stowage-agent serve` runs as a sidecar and serves the operator's hook calls.
 #pragma once
 
 #include "cmd/agent/options.h"
 
 namespace stowage::agent {
 
-// Runs until a signal, and returns the exit code. The process must have no other thread yet.
+// Runs until a signal arrives, and returns the exit code. Call it before starting any other thread.
 int serve(const Options& options);
 
 }  // namespace stowage::agent

@@ -14,8 +14,8 @@ namespace {
 
 using Json = nlohmann::json;
 
-// The functions below throw on a member of a wrong type. Unknown members are ignored: a newer
-// operator may have written them.
+// The functions below throw if a JSON field has the wrong type. They ignore unknown fields, because
+// a newer operator may have written them.
 HttpStep readHttpStep(const Json& from) {
   HttpStep http;
   http.url = from.at("url").get<std::string>();
@@ -46,7 +46,8 @@ Hook readHook(const Json& from, int default_seconds) {
   hook.role_pointer = from.value("rolePointer", hook.role_pointer);
   hook.term_pointer = from.value("termPointer", hook.term_pointer);
   hook.names = from.value("names", hook.names);
-  // If the status code is the role, every code that has a name is a valid response.
+  // Without a rolePointer, the HTTP status code determines the role. Every code that is listed in
+  // `names` is then a valid response.
   if (hook.step.http && hook.role_pointer.empty()) {
     for (const auto& [key, name] : hook.names) {
       if (const auto code = base::parseNumber<int>(key))

@@ -1,5 +1,5 @@
-// Settings: the hooks of spec.agent, and what the preStop hook needs, as the operator writes them
-// into the pod's annotation stowage.dev/agent. Plain values.
+// Settings contains the hooks of spec.agent and the configuration of the preStop hook. The operator
+// writes both into the pod's annotation stowage.dev/agent.
 #pragma once
 
 #include <chrono>
@@ -22,9 +22,10 @@ struct HttpStep {
   TextMap headers;
   TextMap header_files;
   std::string ca_file;
-  std::vector<int> status_codes;     // empty: 200 to 299
-  TextMap expect;                    // JSON pointer -> shell pattern
-  std::vector<int> role_codes = {};  // status codes that name a role, and so also count as success
+  std::vector<int> status_codes;  // The codes that mean success; 200 to 299 if empty.
+  // Maps JSON pointers into the response to the shell patterns that their values must match.
+  TextMap expect;
+  std::vector<int> role_codes = {};  // Status codes that map to a role. They also mean success.
 };
 
 // A step is either a command or an HTTP request.
@@ -44,18 +45,18 @@ struct Hook {
 };
 
 struct PreStopSettings {
-  std::vector<std::string> leader_roles;  // empty: the group has no switchover
-  int port = 0;                           // of the member's agent; 0: it does not speak HTTP
+  std::vector<std::string> leader_roles;  // This is empty if the group has no switchover hook.
+  int port = 0;  // The port of this member's agent, or 0 if the agent does not serve HTTP.
   std::string scheme;
 };
 
 struct Settings {
-  std::map<std::string, Hook> hooks;  // by their names in the spec
+  std::map<std::string, Hook> hooks;  // The keys are the hook names in spec.agent.
   PreStopSettings pre_stop;
 };
 
-// The pod's labels and annotations, as files of the downward API. The kubelet keeps them up to date
-// until the pod terminates, so every call reads them again. Thread safety: any thread.
+// PodFiles reads the pod's labels and annotations from a downward API volume. Every call reads the
+// files again, because the kubelet updates them until the pod terminates. It is thread safe.
 class PodFiles {
  public:
   explicit PodFiles(std::string folder) : folder_(std::move(folder)) {}

@@ -20,7 +20,8 @@ namespace {
 
 using k8sclient::Method;
 
-// The operator cuts messages at 512 bytes, and the reason of a failure comes last.
+// An error includes only this many bytes from the end of the output. The operator truncates
+// messages at 512 bytes, and commands print the reason for a failure last.
 constexpr std::size_t kShownOutput = 400;
 
 tl::unexpected<base::Status> stepFailure(const std::string& what, std::string_view output) {
@@ -30,8 +31,8 @@ tl::unexpected<base::Status> stepFailure(const std::string& what, std::string_vi
                     base::oneLine(output.empty() ? what : fmt::format("{}: {}", what, output)));
 }
 
-// Returns a string without its quotes, any other value as JSON, and nullopt if the value is missing
-// or null.
+// Returns the value at a JSON pointer as text: a string without its quotes, and any other type as
+// JSON. Returns nullopt if the value is missing or null.
 std::optional<std::string> textAtPointer(const nlohmann::json& body, const std::string& pointer) {
   try {
     const nlohmann::json& value = body.at(nlohmann::json::json_pointer(pointer));
@@ -109,7 +110,7 @@ base::Result<RoleWords> roleWordsIn(const StepOutput& output, const Hook& hook,
   const auto body = k8sclient::parseBoundedJson(output.text);
   if (body.is_discarded() && !(hook.role_pointer.empty() && hook.term_pointer.empty()))
     return stepFailure("the response is not JSON", base::utf8Prefix(output.text, kShownOutput));
-  // A member between two roles may report neither role nor term.
+  // While a member is changing its role, the response may lack both the role and the term.
   if (!hook.role_pointer.empty())
     words.role = textAtPointer(body, expand(hook.role_pointer, variables)).value_or("");
   if (!hook.term_pointer.empty())

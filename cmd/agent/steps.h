@@ -1,5 +1,5 @@
-// StepRunner: runs the command or sends the request of a hook, and reads roles from the result.
-// Thread safety: any thread. Ownership: children and clock outlive it.
+// StepRunner executes one step of a hook, which is either a command or an HTTP request. It is
+// thread safe. `children` and `clock` must outlive it.
 #pragma once
 
 #include <stop_token>
@@ -15,15 +15,15 @@
 namespace stowage::agent {
 
 struct StepOutput {
-  std::string text;     // standard output, or the body of the response
-  int http_status = 0;  // 0 for a command
+  std::string text;     // The command's standard output, or the body of the HTTP response.
+  int http_status = 0;  // This is 0 for a command.
 };
 
 class StepRunner {
  public:
   StepRunner(Children& children, base::Clock& clock) : children_(children), clock_(clock) {}
 
-  // An error says why the step failed, with the end of its output, on one line.
+  // On failure, the error is a single line with the reason and the end of the step's output.
   base::Result<StepOutput> run(const Step& step, const Variables& variables,
                                base::SteadyTime deadline, const std::stop_token& stop);
 
@@ -32,7 +32,7 @@ class StepRunner {
   base::Clock& clock_;
 };
 
-// The role that `hook` has reported; its term is 0 if the output has none.
+// Parses the role from the output of the role hook. The term is 0 if the output contains no term.
 base::Result<kubeapi::hooks::Role> roleIn(const StepOutput& output, const Hook& hook,
                                           const Variables& variables);
 

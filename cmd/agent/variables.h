@@ -1,4 +1,5 @@
-// The variables of commands and requests (docs/reference/agent.md).
+// Builds and expands the variables that a hook's command or HTTP request can use
+// (docs/reference/agent.md).
 #pragma once
 
 #include <string>
@@ -11,15 +12,15 @@ namespace stowage::agent {
 
 using Variables = TextMap;
 
-// The environment of this process, with STOWAGE_HOST.
+// Returns the environment of this process, plus STOWAGE_HOST.
 Variables ownVariables();
-// Empty if there is no such variable.
+// Returns "" if the variable is not set.
 std::string valueOf(const Variables& variables, const std::string& name);
 // Returns `own` plus the variables that describe the operator's request.
 Variables withRequest(Variables own, const kubeapi::hooks::Request& request);
 
-// Replaces $(NAME) as Kubernetes does in a container's arguments: an unknown name stays as it is,
-// and $$(NAME) is the text $(NAME).
+// Expands $(NAME) as Kubernetes does in a container's arguments: a reference to an unknown variable
+// is left unchanged, and $$(NAME) produces the literal text $(NAME).
 std::string expand(std::string_view text, const Variables& variables);
 // Like expand(), but puts IPv6 addresses in brackets.
 std::string expandUrl(std::string_view text, const Variables& variables);

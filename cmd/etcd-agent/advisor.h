@@ -20,10 +20,11 @@ class Advisor {
   Advisor(std::string self, Commands commands, const DataDir& data_dir,
           std::function<std::string()> diagnose, base::Clock& clock);
 
-  // The latest diagnosis of why this member has no leader, if there is one. It does not block.
+  // Returns the latest advice for a member that has no leader, or "" if there is no advice yet. It
+  // starts a new diagnosis in the background when one is due, and never blocks.
   std::string withoutLeader();
   void sawLeader();
-  // Empty while the volume has enough space.
+  // Returns advice for a full volume, or "" if the volume has enough free space.
   [[nodiscard]] std::string fullVolume() const;
   // Returns the message for a successful post-restart hook: "outage: ...", "problem: ..." or "".
   [[nodiscard]] std::string problem(const MemberStatus& status) const;

@@ -11,7 +11,8 @@ namespace stowage::etcd_agent {
 
 namespace {
 
-// How long a switchover may take before the operator has to repeat its request.
+// How long a switchover request waits for the new leader. After this time the agent answers
+// "working", and the operator repeats the request.
 constexpr auto kConfirm = std::chrono::seconds(1);
 constexpr auto kConfirmEvery = std::chrono::milliseconds(50);
 
@@ -110,8 +111,9 @@ Answer Agent::join(const Request& request) {
     const Member* member = source->list.byId(own->member);
     if (member == nullptr) return refused("the member was removed from the cluster");
     if (!member->learner) return done();
-    // Ask the leader, because only it knows whether a learner has caught up. Before etcd 3.6.6, a
-    // follower forwards the request without its token, so that it times out (etcd-io/etcd#20757).
+    // Send the promotion to the leader, because only the leader knows whether a learner has caught
+    // up. Before etcd 3.6.6, a follower forwards the request without the authentication token, and
+    // the request times out (etcd-io/etcd#20757).
     const Member* leader = source->list.byId(own->leader);
     if (leader == nullptr || leader->client_urls.empty())
       return working("the leader's address is not known yet");
@@ -150,7 +152,8 @@ Answer Agent::preDisruption(const Request& request) {
   auto source = currentMembers();
   if (!source) return etcdError(source.error());
   const ClusterStatus cluster = clusterStatusOf(etcd_, std::move(source->list));
-  // Some versions of etcd list their members without a login, but report no status.
+  // If no member has reported its status, find and return the cause, which may be a missing login.
+  // Some etcd versions require a login for the status, but not for the member list.
   if (cluster.statuses.empty()) {
     if (const auto status = etcd_.status(source->url); !status) return etcdError(status.error());
   }
@@ -160,7 +163,8 @@ Answer Agent::preDisruption(const Request& request) {
     return member == nullptr ? done("the pod is not a member of the cluster")
                              : mayBeDown(cluster, *member, options_.max_lag);
   }
-  // Removing a member also lowers the quorum, so even one of two voters may leave.
+  // A removal has a different rule than a restart, because it also lowers the quorum. Even one of
+  // two voters may be removed.
   const Member* member = memberOfPod(cluster.list, *subject, host);
   return member == nullptr ? withoutMember(cluster.list, *subject, host)
                            : mayBeRemoved(cluster, *member, options_.max_lag);

@@ -1,7 +1,9 @@
 // Agent answers the operator's hook requests (docs/reference/hooks.md) for an etcd member. It keeps
-// no state, and bases each answer on what etcd reports at that moment. So a request may be
-// repeated, even at another agent or after a restart.
-// Thread safe. Changes to etcd run one at a time. etcd, peers and clock must outlive the agent.
+// no state, and bases each answer on what etcd reports at that moment. The operator can therefore
+// repeat a request, even to another agent or after a restart.
+//
+// It is thread safe, and makes one change to etcd at a time. `etcd`, `peers` and `clock` must
+// outlive it.
 #pragma once
 
 #include <functional>
@@ -49,7 +51,8 @@ class Agent {
   Answer transferLeadership(const MemberStatus& own, const Request& request);
   Answer compareWithLeader(const MemberStatus& own);
   Answer removeMember(const std::string& pod);
-  // Runs `work`, which changes etcd; answers "working" while another request does so.
+  // Runs `work`, which changes etcd. If another request is already changing etcd, it returns
+  // "working" instead, so that the operator retries.
   Answer exclusively(const std::function<Answer()>& work);
 
   const AgentOptions options_;

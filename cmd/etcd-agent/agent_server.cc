@@ -11,7 +11,7 @@ using serving::HttpReply;
 
 namespace {
 
-// Counts one request as long as it exists.
+// Increments a counter of running requests for the lifetime of this object.
 class ScopedCount {
  public:
   explicit ScopedCount(std::atomic<int>& count) : count_(count), value_(++count) {}

@@ -20,7 +20,8 @@ namespace stowage::etcd_agent {
 
 namespace {
 
-// `prefix` is prepended to the name of each call to find its failpoint.
+// In builds with failpoints, `prefix` is prepended to the name of each etcd call to form the name
+// of its failpoint.
 base::Result<std::unique_ptr<EtcdApi>> etcdApi(const Options& options, const Peers& peers,
                                                const char* prefix, std::stop_token stop) {
   EtcdAccess access = etcdAccess(options, peers);
@@ -78,8 +79,8 @@ class App::Impl {
     const auto diagnose = [this, commands, token = clusterToken(options, ns)]() -> std::string {
       const auto own = data_dir_->read(Detail::kPosition);
       if (!own) return own.error().message();
-      // If the cluster is healthy and includes this member, skip the survey, which would make every
-      // member read its log.
+      // If the cluster is healthy and includes this member, do not query the other agents, because
+      // each of them would have to read its write-ahead log.
       if (const auto serving = findShardMembers(*etcd_, *peers_, stop_.get_token())) {
         const bool left_out = own->state == DataDirState::kSnapshot ||
                               (own->state == DataDirState::kMember &&
@@ -116,7 +117,7 @@ class App::Impl {
     const std::string user = kubeapi::hooks::userOf(*account);
     base::log().info("accepting requests of the operator",
                      {{"user", user}, {"audience", audience}});
-    // TokenReviews are the fallback if the agent may not read the token signing keys.
+    // If the agent may not read the cluster's public keys, it verifies tokens with TokenReviews.
     token_reviews_ = std::make_unique<serving::ApiAccessReviewer>(*api_, audience);
     access_ = std::make_unique<hookserver::HookAccess>(
         hookserver::HookAccess::Options{

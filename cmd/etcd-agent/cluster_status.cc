@@ -28,8 +28,8 @@ std::optional<MemberSource> findShardMembers(EtcdApi& etcd, const Peers& peers,
   if (const auto more = peers.addresses(stop)) {
     for (const std::string& address : *more) urls.push_back(peers.clientUrl(address));
   }
-  // The address of a former peer may belong to another cluster by now, with members of the same
-  // names.
+  // Check the members' hosts and not just their names. A former peer's IP address may have been
+  // reused by another etcd cluster whose members have the same names.
   return findMembers(etcd, urls, [&](const MemberList& list) {
     std::vector<std::string> hosts = peers.namedHosts();
     for (const Member& member : list.members) hosts.push_back(peers.hostOf(member.name));
@@ -45,7 +45,7 @@ ClusterStatus clusterStatusOf(EtcdApi& etcd, MemberList list) {
   std::vector<std::optional<MemberStatus>> statuses(members.size());
   forEachAtOnce(members.size(), [&](std::size_t i) {
     if (members[i].client_urls.empty()) return;
-    // The address may belong to another member by now.
+    // Check the member ID, because another member may have taken over the address.
     auto status = etcd.status(members[i].client_urls.front());
     if (status && status->member == members[i].id) statuses[i] = std::move(*status);
   });

@@ -1,5 +1,5 @@
-// The status of a cluster as its members report it. Members are asked in parallel, since some may
-// not answer. Thread safety: any thread. Ownership: etcd outlives the call.
+// These functions query the members of an etcd cluster for the member list and their status. They
+// query in parallel, because some members may not answer. They are thread safe.
 #pragma once
 
 #include <functional>
@@ -17,16 +17,18 @@ struct MemberSource {
   MemberList list;
 };
 
-// Returns the member list from the first of `urls` that answers with a list that `accept` accepts,
-// or nullopt if none does.
+// Returns the member list from the first of `urls` whose answer passes the `accept` predicate, or
+// nullopt if there is no such answer.
 std::optional<MemberSource> findMembers(EtcdApi& etcd, const std::vector<std::string>& urls,
                                         const std::function<bool(const MemberList&)>& accept = {});
 
-// Asks all members of the shard, by their names and by the addresses of their Service.
+// Returns the member list of this shard. It tries both the members' host names and the IP addresses
+// behind the shard's headless Service.
 std::optional<MemberSource> findShardMembers(EtcdApi& etcd, const Peers& peers,
                                              const std::stop_token& stop);
 
-// Adds the status of each member that answers at its first client URL.
+// Queries each member in `list` at its first client URL, and returns the list together with the
+// status of the members that answered.
 ClusterStatus clusterStatusOf(EtcdApi& etcd, MemberList list);
 
 }  // namespace stowage::etcd_agent

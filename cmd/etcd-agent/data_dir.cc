@@ -31,7 +31,8 @@ constexpr std::string_view kJoiningNote = "joining ";
 constexpr std::size_t kMaxRecordFile = 1024;
 constexpr auto kConsentLasts = std::chrono::minutes(15);
 
-// Returns whether `member` has a write-ahead log (as Exist in server/storage/wal/util.go, v3.6.8).
+// Returns whether the folder `member` contains a write-ahead log. This matches etcd's function
+// Exist (server/storage/wal/util.go, v3.6.8).
 base::Result<bool> hasLog(const Path& member) {
   const auto segments = listFolder(member / "wal", ".wal");
   if (!segments) return base::fail(segments.error());
@@ -53,8 +54,8 @@ Position positionOf(const StoredData& data, std::uint64_t cluster) {
     ids += bigEndian(member.id);
     if (!member.learner) position.voters.push_back(podOf(member));
   }
-  // Only the log stores the cluster ID. Without it, a hash of the member IDs identifies the
-  // cluster.
+  // Only the write-ahead log stores the cluster ID. If the ID is unknown, use a hash of the member
+  // IDs to identify the cluster.
   if (cluster == 0) position.cluster = fnv1a(ids);
   return position;
 }
@@ -94,7 +95,8 @@ base::Result<DataDirStatus> DataDir::readState() const {
   if (!snapshotFile().empty()) return DataDirStatus{DataDirState::kSnapshot};
   if (const auto database = readDatabase(member_ / "snap/db"); database && database->revision > 1)
     return DataDirStatus{DataDirState::kCopy};
-  // Another process may be between the renames of finishSeeding(). The volume must not look empty.
+  // Another process may be in the middle of finishSeeding(), which moves the old data away before
+  // it moves the new data in. Do not report the volume as empty during that gap.
   if (isPresent(staged_ / kOwnerFile) || hasLog(member_).value_or(true))
     return DataDirStatus{DataDirState::kMember, 0, true};
   return readNote();
@@ -246,12 +248,14 @@ base::Status DataDir::stageDatabase(const Path& source) {
   if (status.ok()) status = createFolder(staged_);
   if (status.ok()) status = createFolder(staged_ / "snap");
   if (!status.ok()) return status;
-  // After a copy, there must be space left for etcd's log and for a defragmentation.
+  // Copy the database only if that leaves enough space for etcd's log and for a defragmentation.
+  // Otherwise create a hard link, so that the database is modified in place.
   constexpr std::uint64_t kSpaceForLog = 384 << 20;
   std::error_code error;
   if (freeSpace() < 2 * fs::file_size(source, error) + kSpaceForLog) {
     fs::create_hard_link(source, staged_ / "snap/db", error);
-    // The old log will not match the changed database, so etcd must never start on it again.
+    // The old log will no longer match the modified database. Invalidate the owner file, so that
+    // etcd is never started with that log again.
     if (!error) return write(kOwnerFile, "none\n");
   }
   return copyDurably(source, staged_ / "snap/db");
@@ -273,8 +277,8 @@ base::Status DataDir::seed(const std::string& peer_url) {
 base::Status DataDir::finishSeeding() {
   if (!isPresent(staged_ / kOwnerFile)) return {};
   base::Status status;
-  // Remove the other hard link to the database, which would keep its space in use after a
-  // defragmentation.
+  // If stageDatabase() has created a hard link, remove the original path. It would otherwise keep
+  // the old file's disk space allocated after a defragmentation.
   for (const Path& source : {member_ / "snap/db", snapshotFile()}) {
     std::error_code error;
     if (status.ok() && fs::equivalent(source, staged_ / "snap/db", error))

@@ -1,6 +1,9 @@
-// DataDir manages etcd's data directory and derives the member's state from it. The agent keeps its
-// own files in DATA/member beside etcd's, so that both are lost or copied together.
-// Const methods may be called from any thread or process, and the others from only one at a time.
+// DataDir manages etcd's data directory (DATA) and derives the member's state from it. The agent
+// stores its own files next to etcd's files in DATA/member, so that both are lost or copied
+// together.
+//
+// Const methods may be called from any thread or process. The other methods must not be called
+// concurrently.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +19,8 @@
 
 namespace stowage::etcd_agent {
 
-// The init step restores a snapshot with this name, either in the data directory or beside it.
+// The init step restores a snapshot file with this name if it finds one in the data directory or in
+// its parent directory.
 inline constexpr const char* kSnapshotFile = "snapshot.db";
 inline constexpr const char* kPartialSnapshotFile = "snapshot.db.partial";
 
@@ -33,19 +37,19 @@ class DataDir {
   [[nodiscard]] base::Result<DataDirStatus> read(Detail detail = Detail::kState) const;
   // Returns 0 if the ID is unknown.
   [[nodiscard]] std::uint64_t clusterId() const;
-  // Returns the folders with data that was set aside.
+  // Returns the folders that setAside() and archive() have created.
   [[nodiscard]] std::vector<Path> oldData() const;
 
-  // All changes survive a crash of the machine once these methods have returned.
+  // The following methods sync their changes to disk before they return.
   base::Status markReady();
   base::Status markJoining(std::uint64_t id);
   base::Status markEmpty();
   base::Status recordOwner();
-  // Records an administrator's consent to start a new cluster from this data. It is valid for this
-  // pod's name and namespace, for a quarter of an hour.
+  // Records an administrator's consent to start a new cluster from this data. The consent expires
+  // after 15 minutes, and applies only to a pod with this name and namespace.
   base::Status giveConsent();
   base::Status withdrawConsent();
-  // Renames DATA/member to DATA/member.removed, and deletes an older one of that name.
+  // Renames DATA/member to DATA/member.removed, and replaces any existing folder of that name.
   base::Status setAside();
   // Moves all data to a new folder DATA/member.before-restore.N.
   base::Status archive();
@@ -72,7 +76,8 @@ class DataDir {
   const Path staged_;  // seed() fills this folder and then renames it to member_.
   const Owner owner_;
   const MeasureSpace measure_;
-  // These cache the last position, with the names and times of the files that it was read from.
+  // These fields cache the last log position that was read. The names and modification times of the
+  // files serve as the cache key.
   mutable base::Mutex mutex_;
   mutable std::string cached_files_ GUARDED_BY(mutex_);
   mutable base::Result<Position> cached_position_ GUARDED_BY(mutex_);

@@ -16,7 +16,8 @@ namespace stowage::etcd_agent {
 namespace {
 
 constexpr std::size_t kTimeLength = 16;
-// Without a limit, a group that is recreated every day would fill the claim.
+// A TIME.keep file protects a backup from pruning. Without this limit, protected backups would fill
+// the backup volume if a group is recreated every day.
 constexpr std::size_t kMaxProtectedBackups = 3;
 
 bool isDumpTime(const std::string& text) {
@@ -74,7 +75,7 @@ base::Status protectFormerDatabase(const Path& new_dump, int shard, int shards) 
   base::log().warn("the database has been recreated, so its last backup is kept",
                    {{"shard", shard}, {"time", times.front()}});
   base::Status status = writeDurably(protectionPath(folder, times.front()), "");
-  // A restore of the whole group needs a backup that has all shards.
+  // Also protect the newest complete backup, because restoring the whole group needs all shards.
   const auto complete = std::ranges::find_if(
       times, [&](const std::string& time) { return hasAllShards(folder, time, shards); });
   if (status.ok() && complete != times.end())
@@ -88,8 +89,9 @@ base::Status deleteDump(const Path& file) {
   return status;
 }
 
-// While one shard fails, no backup is complete, and the dumps of the others would fill the claim.
-// The newest dump of each shard always stays.
+// Deletes old dumps that belong to incomplete backups. While one shard keeps failing, prune() never
+// runs, so the dumps of the other shards would fill the backup volume. The newest dump of each
+// shard is never deleted.
 base::Status limitIncompleteBackups(const Path& folder, int shards, int keep,
                                     const std::string& new_time) {
   for (int shard = 0; shard < shards; ++shard) {
@@ -132,7 +134,8 @@ base::Status downloadAndVerify(const Path& partial, int shard, const Download& d
   return file->sync();
 }
 
-// The new dump is always kept, even if a wrong clock has given later names to older dumps.
+// Deletes the backups beyond the last `keep`. The new backup is always kept, even if older dumps
+// have later timestamps because of a wrong clock.
 base::Status prune(const Path& folder, int shards, int keep, const std::string& new_time) {
   std::vector<Path> expired;
   for (int shard = 0; shard < shards; ++shard) {
@@ -193,12 +196,12 @@ base::Status requireUnused(const Path& data_dir) {
   return {};
 }
 
-// Creates the partial snapshot file, which keeps the shard from starting without data, even if the
-// restore fails.
+// Creates an empty partial snapshot file. As long as that file exists, the shard cannot start with
+// an empty database, even if the restore fails.
 base::Status reserve(const Path& data_dir) {
   base::Status status = createFolder(data_dir);
   if (status.ok()) status = writeDurably(data_dir / kPartialSnapshotFile, "");
-  // The member may have started in the meantime.
+  // Check again, because the member may have started since the first check.
   if (status.ok()) status = requireUnused(data_dir);
   if (!status.ok()) static_cast<void>(removeDurably(data_dir / kPartialSnapshotFile));
   return status;
@@ -215,7 +218,8 @@ base::Status copyAndVerify(const Path& dump, const Path& target) {
 
 base::Status takeDumps(const Path& folder, int shards, int keep, const Download& download,
                        base::Clock& clock) {
-  // The CronJob's concurrencyPolicy does not apply to Jobs that are created by hand.
+  // Lock the folder, because the CronJob's concurrencyPolicy does not apply to Jobs that are
+  // created by hand.
   auto lock = File::open(folder / ".lock", O_WRONLY | O_CREAT);
   if (!lock) return lock.error();
   if (base::Status locked = lock->lock(); !locked.ok()) return locked;

@@ -23,8 +23,8 @@ constexpr auto kReadTimeout = std::chrono::seconds(1);
 // The timeout of requests that need a quorum of the members.
 constexpr auto kWriteTimeout = std::chrono::seconds(3);
 
-// The JSON gateway is itself a client of etcd, and presents etcd's server certificate
-// (etcd-io/etcd#9785).
+// etcd's JSON gateway connects to etcd as a client, and uses etcd's server certificate as its
+// client certificate (etcd-io/etcd#9785). This hint is added when etcd rejects that certificate.
 constexpr const char* kGatewayRefused =
     "; etcd's certificate is its JSON gateway's client certificate, too: with client-cert-auth it "
     "needs the extended key usage clientAuth beside serverAuth, and a CA in trusted-ca-file";
@@ -68,7 +68,8 @@ class Gateway final : public EtcdApi {
 
   base::Status snapshot(const std::string& url, File& file) {
     constexpr auto kSilence = std::chrono::minutes(1);
-    // The login fails while authentication is disabled, and the snapshot then needs no token.
+    // A failed login is not yet an error: logins fail if authentication is disabled, and the
+    // snapshot then needs no token.
     const auto token = access_.user.empty() ? base::Result<std::string>() : login(url, {});
     const auto transport = connect(url);
     if (!transport) return transport.error();
@@ -106,8 +107,8 @@ class Gateway final : public EtcdApi {
                                  base::Duration timeout) {
     const std::string token = knownToken();
     auto answer = send(url, path, body, timeout, token);
-    // Log in only when etcd demands it: a login needs a leader, and most calls check whether there
-    // is one.
+    // Log in only when etcd requires it. A login needs a leader, but most calls are made to find
+    // out whether there is a leader.
     if (answer && wantsLogin(*answer) && !access_.user.empty()) {
       const auto fresh = login(url, token);
       if (!fresh) return base::fail(fresh.error().withPrefix("cannot log in to etcd"));
@@ -178,7 +179,8 @@ class Gateway final : public EtcdApi {
     return token_;
   }
 
-  // Returns a token other than `refused`. A learner issues no tokens, but accepts those of other
+  // Returns an authentication token other than `refused`, and logs in if necessary. It also tries
+  // the other members, because a learner cannot issue tokens but accepts the tokens of other
   // members.
   base::Result<std::string> login(const std::string& url, const std::string& refused) {
     if (std::string known = knownToken(); !known.empty() && known != refused) return known;
@@ -190,7 +192,7 @@ class Gateway final : public EtcdApi {
     members.insert(members.begin(), url);
     std::string first_error;
     for (const std::string& member : members) {
-      // A login hashes the password and goes through the log, so it takes as long as a write.
+      // A login hashes the password and goes through the raft log, so it takes as long as a write.
       const auto answer = send(member, "/v3/auth/authenticate", encodeLogin(access_.user, password),
                                kWriteTimeout, {});
       std::string token =

@@ -20,17 +20,17 @@ class EtcdApi {
  public:
   virtual ~EtcdApi() = default;
   virtual base::Result<MemberStatus> status(const std::string& url) = 0;
-  // Returns the leader's list of members. Fails without a quorum, or if `url` is that of a learner.
+  // Returns the leader's list of members. Fails without a quorum, or if `url` points to a learner.
   virtual base::Result<MemberList> members(const std::string& url) = 0;
   virtual base::Result<Member> addLearner(const std::string& url, const std::string& peer_url) = 0;
   virtual base::Status promote(const std::string& url, std::uint64_t id) = 0;
   virtual base::Status remove(const std::string& url, std::uint64_t id) = 0;
-  // `url` must be that of the leader.
+  // `url` must point to the leader.
   virtual base::Status transferLeadership(const std::string& url, std::uint64_t to) = 0;
 };
 
-// Credentials for etcd. The files are read for every call, so renewed ones need no restart. An
-// empty path means none.
+// Credentials for etcd. The files are read for every call, so renewing them needs no restart. Empty
+// paths are ignored.
 struct EtcdAccess {
   std::string ca_file;
   std::string cert_file;
@@ -44,14 +44,14 @@ struct EtcdAccess {
   std::string server_name = {};
 };
 
-// Checks that all the files can be read. An error names the file that cannot.
+// Checks that all credential files are readable. The error names the first unreadable file.
 base::Status check(const EtcdAccess& access);
 
 // Returns a client of etcd's JSON gateway. `stop` cancels running calls.
 std::unique_ptr<EtcdApi> makeEtcdApi(EtcdAccess access, std::stop_token stop);
 
-// Appends a snapshot of the member at `url` to `file`, by the call that `etcdctl snapshot save`
-// uses.
+// Appends a snapshot of the member at `url` to `file`. It uses the same API call as `etcdctl
+// snapshot save`.
 base::Status downloadSnapshot(EtcdAccess access, const std::string& url, File& file,
                               std::stop_token stop);
 

@@ -27,8 +27,9 @@ constexpr std::array<std::string_view, 9> kOurs = {
     "initial-cluster-token",
 };
 
-// These settings are refused. The agent looks for etcd's log only in the data directory, and
-// force-new-cluster would split one member off into a second cluster.
+// Users must not set these keys. With wal-dir, the agent would not find etcd's log, which it
+// expects in the data directory. With force-new-cluster, one member would split off into a second
+// cluster.
 constexpr std::array<std::string_view, 2> kDangerous = {"wal-dir", "force-new-cluster"};
 
 // Returns the top-level YAML key at the start of `line`, or "" if there is none.

@@ -1,4 +1,5 @@
-// Renders etcd's configuration file from the user's settings and the agent's. Pure functions.
+// These pure functions render etcd's configuration file from the user's settings and the settings
+// that the agent manages.
 #pragma once
 
 #include <string>
@@ -31,8 +32,8 @@ struct EtcdConfig {
 // `base` is the user's YAML. Fails if it contains a key that is reserved for the agent.
 base::Result<std::string> renderEtcdConfig(const std::string& base, const EtcdConfig& config);
 
-// Returns `initial-cluster` for a joining member, which lists all members with their peer URLs. A
-// member that has never run has no name yet, so etcd accepts any name for it.
+// Returns the `initial-cluster` setting for a joining member: all members with their peer URLs. A
+// member that has never started has no name yet. It gets a placeholder name, which etcd accepts.
 std::vector<InitialMember> initialCluster(const MemberList& list, std::uint64_t own_id,
                                           const std::string& own_name);
 

@@ -162,8 +162,8 @@ std::string decodeRefusal(int http_status, std::string_view body) {
 }
 
 bool isGatewayRefused(int http_status, std::string_view message) {
-  // These messages come from grpc-go (internal/transport/http2_client.go). "while dialing" only
-  // means that etcd is not listening yet.
+  // These messages come from grpc-go (internal/transport/http2_client.go). An error with "while
+  // dialing" is not a rejection; it means that etcd is not listening yet.
   return http_status == 503 && message.find("connection error") != std::string_view::npos &&
          message.find("while dialing") == std::string_view::npos;
 }

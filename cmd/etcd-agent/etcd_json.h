@@ -30,10 +30,11 @@ base::Result<std::string> decodeSnapshotChunk(std::string_view line);
 // Returns the message of an error such as {"code": 9, "message": "etcdserver: not leader"}, or the
 // HTTP status if the body has no message.
 std::string decodeRefusal(int http_status, std::string_view body);
-// Whether the gateway says that etcd refused its TLS connection.
+// Returns whether the error means that etcd has rejected the TLS connection from its own JSON
+// gateway.
 bool isGatewayRefused(int http_status, std::string_view message);
 
-// Returns the token in a response to authenticate, or "" if it has none.
+// Returns the token from the response to a login, or "" if the response contains no token.
 std::string decodeToken(std::string_view body);
 
 std::string encodeLogin(const std::string& user, const std::string& password);

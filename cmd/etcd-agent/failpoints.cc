@@ -35,8 +35,9 @@ void endProcess() {
   _exit(137);
 }
 
-// Returns whether etcd may have made the change. A member that removes itself may exit before it
-// answers. "unhealthy cluster" has the same HTTP status, but is a definite refusal (etcd v3.6.8,
+// Returns whether etcd may have applied the change. That includes kUnavailable, because a member
+// that removes itself may exit before it answers. The error "unhealthy cluster" also maps to
+// kUnavailable, but it means that etcd has rejected the change (etcd v3.6.8,
 // api/v3rpc/rpctypes/error.go).
 bool mayBeDone(const base::Status& answer) {
   return answer.ok() || (answer.code() == base::Code::kUnavailable &&

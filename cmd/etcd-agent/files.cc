@@ -120,7 +120,7 @@ base::Status renameDurably(const Path& from, const Path& to) {
 base::Status createFolder(const Path& path) {
   std::error_code error;
   if (!fs::create_directories(path, error)) return error ? fileError(path, error) : base::Status();
-  // etcd warns about any other permissions.
+  // Use mode 0700, because etcd logs a warning for any other permissions.
   fs::permissions(path, fs::perms::owner_all, error);
   return syncPath(path.parent_path());
 }

@@ -1,4 +1,4 @@
-// File operations whose results survive a crash of the machine. Thread safety: any thread.
+// File operations whose results survive a crash of the machine. They may be called from any thread.
 #pragma once
 
 #include <cstdint>
@@ -16,11 +16,11 @@ using Path = std::filesystem::path;
 
 class File {
  public:
-  // `flags` are those of open(2).
+  // `flags` is passed to open(2).
   static base::Result<File> open(const Path& path, int flags);
 
   [[nodiscard]] std::uint64_t size() const;
-  // Fails if the file ends before `size` bytes.
+  // Fails if fewer than `size` bytes are available at `offset`.
   [[nodiscard]] base::Result<std::string> read(std::uint64_t offset, std::uint64_t size) const;
   base::Status write(std::uint64_t offset, std::string_view bytes);
   base::Status append(std::string_view bytes) { return write(size(), bytes); }
@@ -34,7 +34,7 @@ class File {
   serving::UniqueFd fd_;
 };
 
-// Replaces `text` with the content of the file. An empty path changes nothing.
+// Replaces `text` with the content of the file. Does nothing if `path` is empty.
 base::Status readInto(const std::string& path, std::string& text);
 // Replaces the file atomically.
 base::Status writeDurably(const Path& path, std::string_view content);
@@ -45,9 +45,10 @@ base::Status createFolder(const Path& path);
 // Removes a file or a whole folder, if it exists.
 base::Status removeDurably(const Path& path);
 bool isPresent(const Path& path);
-// The sorted entries of a folder whose names end with `suffix`. A missing folder has none.
+// Returns the folder's entries whose names end with `suffix`, sorted by name. Returns an empty list
+// if the folder does not exist.
 base::Result<std::vector<Path>> listFolder(const Path& folder, std::string_view suffix = {});
-// The free space on the volume of `path`, or the largest number if it is unknown.
+// Returns the free bytes on the volume that contains `path`, or UINT64_MAX if that is unknown.
 std::uint64_t freeBytes(const Path& path);
 
 }  // namespace stowage::etcd_agent

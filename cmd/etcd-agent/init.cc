@@ -68,7 +68,8 @@ base::Status Init::run(const std::stop_token& stop) {
     }
     if (clock_.now() >= until)
       return {base::Code::kTimeout, "gave up after --patience-seconds: " + waits};
-    // On busy nodes, the requests of waiting members could keep all agents from answering in time.
+    // Back off while other agents are unreachable. On busy nodes, the polling of all waiting
+    // members could otherwise overload the agents, so that none of them answers in time.
     const bool back_off = !next && !peers.cluster && !peers.unreachable.empty();
     const base::Duration pause = back_off ? 3 * (clock_.now() - began) : base::Duration::zero();
     clock_.sleepFor(std::clamp<base::Duration>(pause, kEvery, kLongestPause), stop);

@@ -1,8 +1,9 @@
-// Init: prepares a member for the start of its etcd. It bootstraps the cluster with the other
-// initial members or joins the cluster, and writes etcd's configuration. Each round starts from the
-// data directory and the answers of the other members, so Init may be killed at any time and run
-// again.
-// Thread safety: one thread. Ownership: everything that is given by reference outlives it.
+// Init prepares a member before its etcd starts. It either bootstraps the cluster together with the
+// other initial members or joins the existing cluster, and then writes etcd's configuration. Each
+// iteration reads the data directory and queries the other members again, so Init can be killed and
+// restarted at any time.
+//
+// It is not thread safe. All reference arguments of the constructor must outlive it.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +28,8 @@ struct InitOptions {
   std::string config_file;  // The path to which Init writes the configuration.
   std::uint64_t max_lag = 1000;
   base::Duration patience = std::chrono::minutes(10);
-  // True if the shard has claims that the group did not create, and that may contain data.
+  // True if the shard has PersistentVolumeClaims that the group did not create, which may contain
+  // data.
   bool older_claims = false;
 };
 
@@ -41,10 +43,10 @@ class Init {
   base::Status run(const std::stop_token& stop);
 
  private:
-  // Asks the other members' agents and etcd.
+  // Collects the state of the other members from their agents and from etcd.
   PeerStates peerStates(Detail detail, const std::stop_token& stop);
   enum class Next : std::uint8_t { kRepeat, kStartEtcd };
-  // Executes one step. An error is logged and the step is repeated, except after kInvalidArgument.
+  // Executes one step. run() logs an error and tries again, unless the error is kInvalidArgument.
   base::Result<Next> take(const step::Start& step, const PeerStates& peers);
   base::Result<Next> take(const step::SetAside& step, const PeerStates& peers);
   base::Result<Next> take(const step::MarkReady& step, const PeerStates& peers);
@@ -67,7 +69,7 @@ class Init {
   const Peers& peers_;
   base::Clock& clock_;
   Self self_;
-  std::string source_;  // URL of the member that reported PeerStates::cluster
+  std::string source_;  // The URL of the member that reported PeerStates::cluster.
   std::string logged_;
   base::SteadyTime logged_at_;
 };

@@ -52,7 +52,8 @@ std::string environment(const char* name) {
   return value == nullptr ? std::string() : std::string(value);
 }
 
-// Puts brackets around an IPv6 address, which lacks them in an expanded http://$(POD_IP):2379.
+// Adds brackets around an IPv6 address in a URL. They are missing when Kubernetes expands an
+// argument such as http://$(POD_IP):2379.
 std::string withBrackets(std::string url) {
   const std::size_t scheme = url.find("://");
   const std::size_t host = scheme == std::string::npos ? 0 : scheme + 3;

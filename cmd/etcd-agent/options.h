@@ -1,5 +1,5 @@
-// Options: the parsed command line, with defaults from the pod's environment. Value type; parsing
-// never prints and never exits.
+// The command-line options of stowage-etcd-agent. Some defaults come from the pod's environment.
+// Parsing never prints or exits.
 #pragma once
 
 #include <cstdint>

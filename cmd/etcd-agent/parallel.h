@@ -1,5 +1,5 @@
-// Runs a few tasks that may each time out, on one thread each, and waits for all of them. Tasks
-// must not write to shared data.
+// Runs `count` tasks in parallel, each on its own thread, and waits for all of them. It is meant
+// for a few tasks that may block until a timeout. Tasks must not write to shared data.
 #pragma once
 
 #include <cstddef>

@@ -19,7 +19,7 @@ inline constexpr std::string_view kPeerPath = "/v1/peer";
 struct PeerStatus {
   std::string cluster;
   std::string member;
-  DataDirStatus volume = {};  // Its learner_id is not sent.
+  DataDirStatus volume = {};  // The field learner_id is not sent to other agents.
 };
 std::string encodePeerStatus(const PeerStatus& status);
 base::Result<PeerStatus> decodePeerStatus(std::string_view body);
@@ -27,7 +27,7 @@ base::Result<PeerStatus> decodePeerStatus(std::string_view body);
 class PeerClient {
  public:
   virtual ~PeerClient() = default;
-  // The status of the agent at `host`; blocks for two seconds at most.
+  // Returns the status of the agent at `host`. Blocks for at most two seconds.
   virtual base::Result<PeerStatus> ask(const std::string& host, Detail detail) = 0;
 };
 

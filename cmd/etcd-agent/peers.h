@@ -1,6 +1,7 @@
-// Peers finds the members of this shard, by the pod names that the operator assigns and by the
-// addresses of the shard's headless Service. A member's host is its DNS name, unless the options
-// give another. Thread safe. Only addresses() blocks, for its DNS lookup.
+// Peers finds the members of this shard in two ways: from the pod names that the operator assigns,
+// and from the IP addresses of the shard's headless Service. A member is reached at its DNS name,
+// unless PeerOptions::hosts overrides that. It is thread safe. Only addresses() blocks, because it
+// does a DNS lookup.
 #pragma once
 
 #include <map>
@@ -47,10 +48,10 @@ class Peers {
   [[nodiscard]] std::vector<std::string> initialMembers() const;
   [[nodiscard]] bool isInitialMember() const { return isInitialMember(options_.name); }
   [[nodiscard]] bool isInitialMember(std::string_view member) const;
-  // The members whose agents must answer before a cluster is bootstrapped: all other initial
-  // members and replicas of the shard.
+  // Returns the members whose agents must answer before a cluster is bootstrapped. These are all
+  // initial members and all current replicas of the shard, except this member.
   [[nodiscard]] std::vector<std::string> expected() const;
-  // Whether a pod of that name can be a member of this shard.
+  // Returns whether a pod with this name can be a member of this shard.
   [[nodiscard]] bool sameShard(std::string_view pod) const;
 
   [[nodiscard]] std::string hostOf(const std::string& member) const;
@@ -58,11 +59,12 @@ class Peers {
   [[nodiscard]] std::string peerUrlAt(const std::string& host) const;
   [[nodiscard]] std::string clientUrl(const std::string& host) const;
 
-  // Hosts of the other members that are known by name, each once: initial members, and those of
-  // PeerOptions::hosts.
+  // Returns the hosts of the initial members and of the members in PeerOptions::hosts, without
+  // duplicates and without this member.
   [[nodiscard]] std::vector<std::string> namedHosts() const;
-  // All addresses of the shard's Service, perhaps also this member's. A name that does not exist
-  // has none; an error means that the look-up failed.
+  // Returns the IP addresses of the shard's headless Service, which may include this member's
+  // address. The list is empty if the DNS name does not exist. An error means that the lookup timed
+  // out.
   base::Result<std::vector<std::string>> addresses(const std::stop_token& stop) const;
 
  private:

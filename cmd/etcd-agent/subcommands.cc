@@ -25,12 +25,13 @@ PeerOptions shardOf(PeerOptions peers, const std::string& group, int shard) {
 
 base::Status downloadShard(const Options& options, const Peers& peers, File& file,
                            base::Clock& clock, const std::stop_token& stop) {
-  constexpr int kAttempts = 5;  // The attempts last long enough for a leader election.
+  constexpr int kAttempts = 5;  // Five attempts take long enough for a leader election to finish.
   const EtcdAccess access = etcdAccess(options, peers);
   if (base::Status checked = check(access); !checked.ok()) return checked;
   const auto etcd = makeEtcdApi(access, stop);
   for (int attempt = 1;; ++attempt) {
-    // The list is a linearizable read, so the member that answers has all acknowledged writes.
+    // Listing the members is a linearizable read, so a member that answers it has applied all
+    // acknowledged writes.
     if (const auto source = findShardMembers(*etcd, peers, stop))
       return downloadSnapshot(access, source->url, file, stop);
     if (attempt == kAttempts || !clock.sleepFor(std::chrono::seconds(1), stop)) break;
@@ -86,7 +87,8 @@ base::Status runBackup(const Options& options, const std::stop_token& stop) {
                          stop);
   };
   int shards = options.shards;
-  // Shards that were added to the group later must not be left out.
+  // The group may have grown beyond --shards, so also back up each further shard whose Service has
+  // addresses.
   for (; shards < kMaxShards; ++shards) {
     const auto addresses = Peers(shardOf(*common, options.group, shards), clock).addresses(stop);
     if (!addresses || addresses->empty()) break;

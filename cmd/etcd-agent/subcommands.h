@@ -1,4 +1,4 @@
-// The subcommands that an administrator or a Job runs. Main's thread only.
+// The subcommands that an administrator or a Job runs. Call them only from the main thread.
 #pragma once
 
 #include <stop_token>

@@ -25,7 +25,8 @@ Survey surveyPeers(const Peers& peers, PeerClient& client, const std::string& to
   });
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     const bool named = i < expected.size();
-    // DNS and the Service may lag: a host can belong to a pod of another shard.
+    // Verify who answered, because a stale DNS record or Service endpoint can point to a pod of
+    // another shard.
     const bool ours = statuses[i] && statuses[i]->cluster == token &&
                       (!named || statuses[i]->member == expected[i]);
     if (named) states.expected[expected[i]] = std::nullopt;

@@ -1,5 +1,5 @@
-// Asks the agents of all other members of the shard about their volumes, in parallel.
-// Thread safety: any thread.
+// surveyPeers() asks the agents of all other members of the shard for the state of their volumes,
+// in parallel. It may be called from any thread.
 #pragma once
 
 #include <stop_token>
@@ -13,8 +13,9 @@
 namespace stowage::etcd_agent {
 
 struct Survey {
-  PeerStates states;                     // Its field `cluster` is not set.
-  std::vector<std::string> member_urls;  // client URLs of the members that have their own data
+  PeerStates states;  // surveyPeers() leaves `states.cluster` unset.
+  // The client URLs of the members whose volume contains their own etcd data.
+  std::vector<std::string> member_urls;
 };
 
 // Ignores agents whose cluster token differs from `token`.

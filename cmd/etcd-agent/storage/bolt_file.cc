@@ -9,14 +9,15 @@ namespace stowage::etcd_agent {
 
 namespace {
 
-// A page starts with its id (8 bytes), its type (2), the number of its elements (2) and the number
-// of pages that continue it (4).
+// A page header contains the page ID (8 bytes), the page type (2), the number of elements (2) and
+// the number of overflow pages (4).
 constexpr std::size_t kPageHeader = 16;
 constexpr std::size_t kElementSize = 16;
 constexpr std::uint64_t kBranchPage = 1;
 constexpr std::uint64_t kLeafPage = 2;
 constexpr std::uint64_t kMetaPage = 4;
-// A bucket starts with the id of its root page. If that is 0, the page follows the header.
+// A bucket header starts with the ID of the bucket's root page. If the ID is 0, the page is stored
+// inline, directly after the header.
 constexpr std::size_t kBucketHeader = 16;
 
 constexpr std::uint64_t kMagicAndVersion = 0x2'ed0cdaed;
@@ -25,15 +26,16 @@ constexpr std::size_t kMetaRoot = 16;
 constexpr std::size_t kMetaPages = 40;
 constexpr std::size_t kMetaTransaction = 48;
 constexpr std::size_t kMetaChecksum = 56;
-// bbolt then finds the free pages when it opens the file, as it always does for etcd.
+// This value marks a database without a stored freelist. bbolt then scans for free pages when it
+// opens the file, as it always does for etcd.
 constexpr std::uint64_t kNoFreelist = ~std::uint64_t{0};
 
-// Limits the memory and the time that a damaged file can take.
+// Limits the memory and the time that are spent on reading a damaged file.
 constexpr std::uint64_t kMaxWalkedBytes = 48 << 20;
 
 auto damagedDatabase() { return base::fail(base::Code::kInternal, "the database is damaged"); }
 
-// Empty if there is no valid meta page at this offset.
+// Returns the meta page at this offset, or "" if there is no valid one.
 std::string metaAt(const File& file, std::uint64_t offset) {
   const std::string meta = file.read(offset + kPageHeader, kMetaChecksum + 8).value_or("");
   const bool valid =
@@ -60,7 +62,8 @@ std::string leafElements(const BoltFile::Bucket& bucket, bool values_are_buckets
   return elements + contents;
 }
 
-// Each element of a branch page has the first key of its child.
+// Returns the ID of the child page that would contain `key`. Each element of a branch page stores
+// the first key of its child.
 base::Result<std::uint64_t> childWithKey(std::string_view branch, std::uint64_t count,
                                          std::string_view key) {
   for (std::uint64_t i = count; i > 0; --i) {
@@ -80,7 +83,8 @@ base::Result<BoltFile> BoltFile::open(const Path& path, int flags) {
   if (!file) return base::fail(file.error());
   BoltFile bolt;
   bolt.file_ = std::move(*file);
-  // bbolt alternates between two meta pages, and a crash may have torn one of them.
+  // Use the newer valid meta page. bbolt writes its two meta pages alternately, and a crash may
+  // have left one of them partly written.
   bolt.meta_ = metaAt(bolt.file_, 0);
   const std::string second = metaAt(
       bolt.file_, bolt.meta_.empty() ? 4096 : readLittleEndian(bolt.meta_, kMetaPageSize, 4));

@@ -1,6 +1,6 @@
-// BoltFile: reads and replaces small buckets of a bbolt database, in which etcd stores its data.
-// The format is version 2 of go.etcd.io/bbolt (internal/common), on a little-endian machine.
-// A damaged file gives an error. Thread safety: one thread.
+// BoltFile reads and replaces small buckets in a bbolt database, which is etcd's storage format. It
+// supports format version 2 of go.etcd.io/bbolt (internal/common) on little-endian machines. Its
+// methods return an error if the file is damaged. It is not thread safe.
 #pragma once
 
 #include <cstdint>
@@ -19,19 +19,22 @@ class BoltFile {
 
   static base::Result<BoltFile> open(const Path& path, int flags);
 
-  // A missing bucket is empty.
+  // Returns an empty map if the bucket does not exist.
   [[nodiscard]] base::Result<Bucket> bucket(const std::string& name) const;
-  // These two also work for large buckets. A missing key has an empty value.
+  // Unlike bucket(), get() and lastKey() also work for large buckets. get() returns "" for a
+  // missing key.
   [[nodiscard]] base::Result<std::string> get(const std::string& name,
                                               const std::string& key) const;
   [[nodiscard]] base::Result<std::string> lastKey(const std::string& name) const;
-  // Commits one transaction. No page in use is overwritten, so a crash leaves the previous state.
+  // Replaces the given buckets in one transaction. It overwrites no page that is in use, so a crash
+  // leaves the previous state intact.
   base::Status replace(const std::map<std::string, Bucket>& buckets) &&;
 
  private:
   enum class Leaves : std::uint8_t { kAll, kLast, kOfKey };
   [[nodiscard]] base::Result<std::string> page(std::uint64_t id) const;
-  // `header` is a bucket's value in its parent.
+  // Reads the selected leaf pages of a bucket. `header` is the value that the parent bucket stores
+  // under this bucket's name.
   [[nodiscard]] base::Result<Bucket> walk(const std::string& header, Leaves leaves,
                                           std::string_view wanted_key = {}) const;
 

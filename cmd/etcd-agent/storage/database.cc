@@ -97,7 +97,8 @@ base::Result<bool> continuesHistory(const Path& earlier, const Path& later) {
   const auto after = readDatabase(later);
   if (!after) return base::fail(after.error());
   if (before->revision == 1) return true;
-  // A restore raises the revision, but it replaces all members.
+  // Comparing revisions does not detect a restore, because a restore raises the revision. A restore
+  // does replace all members, so check that the two databases have a member in common.
   const bool shares_member = std::ranges::any_of(before->list.members, [&](const Member& member) {
     return after->list.byId(member.id) != nullptr;
   });

@@ -1,6 +1,6 @@
-// What etcd's database says about its cluster. A snapshot file is such a database, followed by its
-// SHA-256. The buckets are those of server/storage/schema in etcd v3.6.8.
-// Thread safety: any thread.
+// These functions read and change the cluster metadata in etcd's database file. A snapshot file is
+// such a database followed by its SHA-256 checksum. The buckets are defined in
+// server/storage/schema of etcd v3.6.8. The functions may be called from any thread.
 #pragma once
 
 #include <cstdint>
@@ -20,22 +20,23 @@ struct Database {
   // The position of the last applied log entry.
   std::uint64_t term = 0;
   std::uint64_t index = 0;
-  std::uint64_t revision = 1;   // 1 if no key was ever written
-  std::string storage_version;  // empty before etcd 3.6
+  std::uint64_t revision = 1;   // This is 1 if no key was ever written.
+  std::string storage_version;  // This is empty before etcd 3.6.
 };
 
 base::Result<Database> readDatabase(const Path& path);
 
-// A copy of member/snap/db has no checksum.
+// Use kOptional if the file may be a plain copy of member/snap/db, which has no checksum.
 enum class Checksum : std::uint8_t { kRequired, kOptional };
 base::Result<Database> readSnapshot(const Path& path, Checksum checksum);
 
-// Whether `later` can be a later state of the database `earlier`. This compares their histories,
-// because a recreated group has the same cluster id and member ids as its predecessor.
+// Returns whether `later` can be a later state of the database `earlier`. Comparing IDs is not
+// enough, because a recreated group has the same cluster ID and member IDs as its predecessor. So
+// the function also compares the revisions and the last write.
 base::Result<bool> continuesHistory(const Path& earlier, const Path& later);
 
-// Makes `member` the only member, and clears the quota alarm. Unless `revision` is 0, it becomes
-// the current revision, and all earlier ones count as compacted.
+// Makes `member` the only member, and clears the quota alarm. If `revision` is not 0, it becomes
+// the current revision, and all earlier revisions are marked as compacted.
 base::Status resetMembership(const Path& path, const Member& member, std::uint64_t revision);
 
 }  // namespace stowage::etcd_agent

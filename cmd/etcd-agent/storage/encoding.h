@@ -1,4 +1,5 @@
-// The binary encodings in etcd's files: integers, protocol buffers and checksums. Pure.
+// Pure functions for the binary encodings in etcd's files: integers, protocol buffers and
+// checksums.
 #pragma once
 
 #include <cstdint>
@@ -9,21 +10,22 @@
 
 namespace stowage::etcd_agent {
 
-// Bytes beyond the end count as zero.
+// Bytes beyond the end of `bytes` are read as zero.
 std::uint64_t readLittleEndian(std::string_view bytes, std::size_t offset, std::size_t size);
 std::string littleEndian(std::uint64_t value, std::size_t size);
-// These two use eight bytes.
+// Big-endian values always have eight bytes.
 std::uint64_t readBigEndian(std::string_view bytes);
 std::string bigEndian(std::uint64_t value);
 
 std::uint32_t crc32c(std::uint32_t previous, std::string_view bytes);
 std::uint64_t fnv1a(std::string_view bytes);
 
-// The fields of a protocol buffer, up to the first malformed one. It refers to the parsed bytes.
+// ProtoMessage parses the fields of a protocol buffer, and stops at the first malformed field. It
+// does not copy the input, so `bytes` must outlive it.
 class ProtoMessage {
  public:
   explicit ProtoMessage(std::string_view bytes);
-  // A missing field is zero or empty.
+  // These return 0 or an empty value if the field is missing.
   [[nodiscard]] std::uint64_t number(std::uint64_t field) const;
   [[nodiscard]] std::string_view bytes(std::uint64_t field) const;
   [[nodiscard]] std::vector<std::string_view> repeated(std::uint64_t field) const;

@@ -33,11 +33,12 @@ bool concernsFormerCluster(std::string_view request) {
   const ProtoMessage message(request);
   if (ProtoMessage(message.bytes(kRequestAlarm)).number(kAlarmRequestType) == kNoSpaceAlarm)
     return true;
-  // etcd panics if a member that it does not know announces its name.
+  // These requests publish the names of the old members. etcd panics if it replays such a request
+  // for a member that it does not know.
   return !message.bytes(kRequestV2).empty() || !message.bytes(kRequestMemberAttributes).empty();
 }
 
-// Before 3.7, etcd also keeps its members in the store of its former API.
+// Returns the contents of the legacy v2 store, in which etcd before 3.7 also records its members.
 std::string v2Store(const Member& member) {
   nlohmann::json root = {{"Path", "/"}};
   const auto add = [&](const Path& path) -> nlohmann::json& {
@@ -56,7 +57,8 @@ std::string v2Store(const Member& member) {
   return nlohmann::json{{"Root", root}}.dump();
 }
 
-// Because the log starts with this snapshot, members that join receive the whole database.
+// Writes the raft snapshot with which the new log starts. It makes the leader send the whole
+// database to members that join later.
 base::Status writeRaftSnapshot(const Path& folder, const NewWal& wal, const Member& member) {
   const std::string voters = protoNumber(1, member.id);
   const std::string metadata =
@@ -101,7 +103,8 @@ bool dependsOnRevisions(std::string_view request, std::uint64_t revision) {
 
 base::Status writeNewCluster(const Path& folder, const StoredData& data, const Member& member,
                              std::uint64_t cluster) {
-  // The operator distrusts a leader whose term is lower than one that it has seen.
+  // Use a term above all earlier terms, because the operator does not trust a leader whose term is
+  // lower than a term that it has already seen.
   const std::uint64_t term =
       std::max({data.database.term, data.tail.current_term, data.tail.last_entry_term}) + 1;
   NewWal wal{{member.id, cluster}, term, data.database.index, {}};

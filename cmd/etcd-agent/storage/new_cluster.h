@@ -1,5 +1,6 @@
-// Turns etcd's data into a new cluster of one member, without starting etcd. Decision 0015 explains
-// why neither etcdutl nor --force-new-cluster is used. Thread safety: any thread.
+// These functions convert etcd's data into a new single-member cluster, without starting etcd.
+// docs/decisions/0015-etcd-agent.md explains why neither etcdutl nor --force-new-cluster is used.
+// They may be called from any thread.
 #pragma once
 
 #include <cstdint>
@@ -24,10 +25,12 @@ struct StoredData {
 // Fails for storage versions that this code was not written for.
 base::Status checkStorageVersion(const Database& database);
 
-// Whether a request could have another effect if the revisions after `revision` were renumbered.
+// Returns whether replaying the raft request could have a different effect if the revisions after
+// `revision` were renumbered.
 bool dependsOnRevisions(std::string_view request, std::uint64_t revision);
 
-// `folder` will be etcd's directory "member". Its snap/db must be a copy of `data.file`.
+// Writes the new cluster to `folder`, which later becomes etcd's "member" directory. The file
+// snap/db in it must already be a copy of `data.file`.
 base::Status writeNewCluster(const Path& folder, const StoredData& data, const Member& member,
                              std::uint64_t cluster);
 

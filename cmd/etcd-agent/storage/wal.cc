@@ -29,10 +29,11 @@ constexpr std::uint64_t kMaxRecord = 48 << 20;
 struct Record {
   std::uint64_t type = 0;
   std::string_view data;
-  std::uint64_t offset = 0;  // of the data in the file
+  std::uint64_t offset = 0;  // The position of `data` in the file.
 };
 
-// The file is preallocated, so a write that a crash interrupted leaves a sector of zeros.
+// Returns whether a record was only partly written. The file is preallocated with zeros, so a write
+// that a crash has interrupted leaves a sector that contains only zeros.
 bool isTorn(std::string_view bytes, std::uint64_t offset) {
   constexpr std::size_t kSector = 512;
   for (std::size_t size = kSector - offset % kSector; !bytes.empty(); size = kSector) {
@@ -47,8 +48,9 @@ std::uint64_t offsetIn(std::string_view whole, std::string_view part) {
   return part.empty() ? 0 : static_cast<std::uint64_t>(part.data() - whole.data());
 }
 
-// Visits the records until `visit` returns false. Each record follows its size in seven bytes and
-// the size of its padding in one. Its checksum covers the data of all records so far.
+// Calls `visit` for each record until it returns false. Each record is preceded by its size (seven
+// bytes) and the size of its padding (one byte). A record's checksum is cumulative: it also covers
+// the data of all earlier records.
 base::Status visitRecords(const Path& path, bool may_be_torn,
                           const std::function<bool(const Record&)>& visit) {
   const auto file = File::open(path, O_RDONLY);
@@ -80,7 +82,8 @@ base::Status visitRecords(const Path& path, bool may_be_torn,
   return {};
 }
 
-// Segments are named SEQUENCE-FIRSTINDEX.wal, with 16 hexadecimal digits each.
+// Returns the segments that contain `index` and all later entries. Segments are named
+// SEQUENCE-FIRSTINDEX.wal, where both numbers have 16 hexadecimal digits.
 base::Result<std::vector<Path>> segmentsFrom(const Path& folder, std::uint64_t index) {
   auto segments = listFolder(folder, ".wal");
   if (!segments) return segments;

@@ -1,5 +1,5 @@
-// Reads and writes etcd's write-ahead log (server/storage/wal of etcd v3.6.8).
-// Thread safety: any thread.
+// These functions read and write etcd's write-ahead log (server/storage/wal of etcd v3.6.8). They
+// may be called from any thread.
 #pragma once
 
 #include <cstdint>
@@ -24,19 +24,21 @@ base::Result<WalIdentity> readWalIdentity(const Path& folder);
 struct WalEntry {
   std::string file;
   std::uint64_t offset = 0;
-  std::uint64_t size = 0;  // 0 for an entry without a request, such as a membership change
+  std::uint64_t size = 0;  // This is 0 for an entry without a request, such as a membership change.
 };
 base::Result<std::string> readRequest(const WalEntry& entry);
 
 struct WalTail {
-  std::vector<WalEntry> entries;  // committed or not
+  std::vector<WalEntry> entries;  // This includes uncommitted entries.
   std::uint64_t last_entry_term = 0;
   std::uint64_t current_term = 0;
 };
-// The entries after the index `applied`. A last record that a crash has torn is ignored.
+// Returns the entries after the index `applied`. If a crash has left the last record partly
+// written, that record is ignored.
 base::Result<WalTail> readWalTail(const Path& folder, std::uint64_t applied);
 
-// A log of one voter that starts with a snapshot at `index`, followed by committed entries.
+// Describes the log of a new single-member cluster: a snapshot at `index`, followed by committed
+// entries.
 struct NewWal {
   WalIdentity identity;
   std::uint64_t term = 0;
