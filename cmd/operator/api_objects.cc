@@ -45,9 +45,10 @@ k8sclient::ResourceType typeOf(Resource resource) {
   }
 }
 
-// The API server keeps the data of a ControllerRevision byte for byte, but Go escapes these
-// characters when it encodes a patched object. Without the escapes, every later patch would count
-// as a change of that immutable field.
+// Escapes the same characters as Go's JSON encoder. The API server stores a ControllerRevision's
+// data byte for byte, but encodes it again with these escapes when the object is patched. If the
+// stored data lacked the escapes, every patch would be rejected as a change to that immutable
+// field.
 std::string escapedAsByGo(std::string_view json) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kEscapes = {
       {{"<", "\\u003c"},
@@ -91,8 +92,8 @@ Answer answerOf(const ApiResult<std::string>& result) {
   answer.message = error.message;
   answer.outcome_unknown = error.outcome_unknown;
   if (error.isUidMismatch()) answer.code = base::Code::kConflict;
-  // Only a PodDisruptionBudget's 429 is a denial. Any other 429 means that the server is
-  // overloaded.
+  // A 429 denies an eviction only if it comes from a PodDisruptionBudget. Any other 429 means that
+  // the API server is overloaded.
   if (error.code == base::Code::kTooManyRequests && !error.isDeniedByBudget()) {
     answer.code = base::Code::kUnavailable;
   }
@@ -166,7 +167,8 @@ Answer ApiObjects::evict(const ObjectName& pod, const Preconditions& preconditio
                      {"kind", "Eviction"},
                      {"metadata", {{"name", pod.name}, {"namespace", pod.ns}}},
                      {"deleteOptions", {{"preconditions", preconditionsJson(preconditions)}}}};
-  // Do not retry after a pause, because the other members must be checked again before an eviction.
+  // Do not retry after a Retry-After response, because the health of the other members must be
+  // checked again before each eviction attempt.
   k8sclient::CallOptions once = options();
   once.honour_retry_after = false;
   return answerOf(api_.create(pathOf(pod, "eviction"), body.dump(), once, stop_));

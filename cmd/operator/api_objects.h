@@ -35,8 +35,8 @@ class ApiObjects final : public statefulgroup::ObjectApi {
   const std::stop_token stop_;
 };
 
-// Returns a path such as "/api/v1/namespaces/ns/pods/name", or that of the collection if the name
-// is empty.
+// Returns a path such as "/api/v1/namespaces/ns/pods/name". If the name is empty, it returns the
+// path of the collection.
 std::string pathOf(const statefulgroup::ObjectName& object, std::string_view subresource = {});
 std::string collectionOf(const statefulgroup::ObjectName& object);
 

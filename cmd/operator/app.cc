@@ -29,8 +29,8 @@ namespace stowage::operator_cmd {
 
 namespace {
 
-// A long-polling role probe keeps an agent busy, so it is used only in the first seconds of a
-// switchover.
+// Returns whether the pod began a switchover in the last 15 seconds and has not finished it. Role
+// probes use long polling only during that time, because a long poll keeps the agent busy.
 bool isHandingOver(const kubeapi::MemberPod& pod, base::WallTime now) {
   const auto* text = pod.meta.annotations.find(statefulgroup::kSwitchoverAnnotation);
   const auto record =
@@ -38,10 +38,10 @@ bool isHandingOver(const kubeapi::MemberPod& pod, base::WallTime now) {
   return record && !record->done && record->start > now - std::chrono::seconds(15);
 }
 
-// How long running calls may continue after the stop signal. If a write is cut off, the next
-// operator observes its effect.
+// How long running API and hook calls may continue after the stop signal. Cancelling a write is
+// safe, because the next operator instance observes whether it took effect.
 constexpr base::Duration kCallGrace = std::chrono::milliseconds(1500);
-// How often the caches are checked before the first reconcile.
+// How often to check whether the caches have synced, before the first reconcile.
 constexpr base::Duration kSyncCheck = std::chrono::milliseconds(50);
 
 controlloop::ControlLoopOptions loopOptions(const Options& options) {
@@ -53,8 +53,8 @@ controlloop::ControlLoopOptions loopOptions(const Options& options) {
   return loop;
 }
 
-// Reserves half of the workers for groups with responsive agents, and one worker for groups without
-// agents.
+// Returns the limits for concurrent hook calls. Slow agents may block at most half of the workers,
+// and one worker is kept free for groups without agents.
 HookLimiter::Limits askingLimits(const Options& options) {
   const int slow = std::max(1, options.workers / 2);
   return {std::max(1, options.workers - 1), slow, std::max(1, slow / 2)};
@@ -119,7 +119,7 @@ class App::Impl {
 
   const Settings settings_;
   program::ServerRuntime runtime_;
-  std::stop_source calls_stop_;  // cancels running calls after kCallGrace
+  std::stop_source calls_stop_;  // Cancels running calls kCallGrace after stop() begins.
 
   std::unique_ptr<GroupEvents> events_;
   std::unique_ptr<ApiObjects> objects_;
@@ -133,7 +133,8 @@ class App::Impl {
   std::unique_ptr<ViewWithAgent> view_;
   std::unique_ptr<statefulgroup::Reconciler> reconciler_;
   std::unique_ptr<controlloop::ControlLoop> loop_;
-  // False on a standby replica, which would otherwise fill its queues without ever emptying them.
+  // Changes are queued only while this is true. It is false on a standby replica, whose queues
+  // would otherwise grow without being processed.
   std::atomic<bool> working_ = false;
 
   std::jthread work_thread_;  // used only without leader election
@@ -249,8 +250,8 @@ void App::Impl::work(const std::stop_token& stop) {
     if (!runtime_.clock().sleepFor(kSyncCheck, stop)) return;
   }
   base::log().info("working on groups", {{"workers", settings_.options.workers}});
-  // From now on, changes add keys to the queues. The objects that are already cached are added
-  // here.
+  // From now on, the informers enqueue every change. Also enqueue the objects that are already
+  // cached.
   working_ = true;
   for (const std::string& pod : caches_->podKeys()) prober_->add(pod);
   for (const std::string& group : caches_->keys()) loop_->add(group, controlloop::Priority::kLow);

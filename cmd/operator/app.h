@@ -31,7 +31,8 @@ class App final : public program::Service {
 
   // Starts the endpoint and the watches. Reconciles begin when this replica becomes the leader.
   base::Status start(std::function<void()> on_lost) override;
-  // Each reconcile ends after its present write. Sends the waiting events and releases the lease.
+  // Stops each running reconcile after its current write, sends the queued events and releases the
+  // lease.
   void stop() override;
 
   // The metrics reference is generated from this registry.

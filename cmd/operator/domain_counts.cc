@@ -31,7 +31,7 @@ int DomainCounts::count(const base::Symbol& topology_key, const std::function<No
   if (const auto known = known_.find(topology_key); known != known_.end()) {
     known->second.domains = domains;
     known->second.at = now;
-    known->second.counted = change;  // a concurrent change causes another count
+    known->second.counted = change;  // If a node changed meanwhile, the next call recounts.
   }
   return domains;
 }
@@ -43,7 +43,8 @@ std::vector<base::Symbol> DomainCounts::changed(const kubeapi::Node* before,
     return value == nullptr ? base::Symbol() : *value;
   };
   std::vector<base::Symbol> keys;
-  // Kubelets update their nodes all the time, and hardly ever the labels.
+  // Return early in the common case: kubelets update their nodes frequently, but rarely change
+  // labels.
   if (before != nullptr && after != nullptr && before->meta.labels == after->meta.labels)
     return keys;
   const base::MutexLock lock(mutex_);

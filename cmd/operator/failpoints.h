@@ -24,7 +24,7 @@ namespace stowage::operator_cmd {
 struct Failpoint {
   bool before = false;
   std::string call;  // "evict/pods" or "evict/pods/db-0-1"; empty if inactive
-  int count = 0;     // which matching call fires, counted from 1
+  int count = 0;     // The failpoint fires at this matching call, counted from 1.
 };
 
 base::Result<Failpoint> parseFailpoint(std::string_view text);

@@ -64,21 +64,23 @@ ObservedNode observedNode(const kubeapi::Node& node) {
   return observed;
 }
 
-// Returns whether the change can affect a reconcile. The operator's own status writes cannot.
+// Returns whether the change can affect a reconcile. The operator's own status updates do not.
 bool needsReconcile(const kubeapi::StatefulGroup& a, const kubeapi::StatefulGroup& b) {
   return a.meta.generation != b.meta.generation || a.meta.uid != b.meta.uid ||
          a.meta.deletion_time != b.meta.deletion_time || a.meta.finalizers != b.meta.finalizers ||
          !(a.meta.annotations == b.meta.annotations) || !(a.meta.labels == b.meta.labels);
 }
 
-// Returns whether the pod's role may have changed, so that its agent is probed at once. Labels do
-// not count, because the operator writes the role into one and would probe in an endless loop.
+// Returns whether the pod's role may have changed, in which case its agent is probed at once. The
+// role label is ignored, because the operator writes it after a probe, which would cause an endless
+// loop of probes.
 bool roleMayDiffer(const kubeapi::MemberPod& a, const kubeapi::MemberPod& b) {
   return a.ip != b.ip || a.phase != b.phase || kubeapi::isReady(a) != kubeapi::isReady(b) ||
          groupKey(a.meta) != groupKey(b.meta);
 }
 
-// Returns true if the pod has the leader's label, and nothing suggests that this will change soon.
+// Returns true if the pod is labelled as the leader, is ready, is not terminating, and has not been
+// asked to switch over.
 bool leadsSteadily(const kubeapi::MemberPodPtr& pod, const kubeapi::StatefulGroup& group) {
   if (pod == nullptr || pod->meta.deletion_time || !kubeapi::isReady(*pod)) return false;
   const auto* role = pod->meta.labels.find(statefulgroup::kRoleLabel);
@@ -235,7 +237,7 @@ class GroupCaches::Informers {
   [[nodiscard]] std::vector<std::string> podKeys() const { return keysOf(pods_); }
 
  private:
-  // Informer options whose on_change is the overload of onChange() for that type.
+  // Returns informer options that pass each change to the onChange() overload for type T.
   template <typename T>
   k8sclient::InformerOptions<T> reports(ReflectorOptions reflector) {
     k8sclient::InformerOptions<T> options;
@@ -282,8 +284,8 @@ class GroupCaches::Informers {
   void onChange(const ObjectChange<kubeapi::StatefulGroup>& change, bool initial) {
     const auto& [before, after] = change;
     if (before && after && !needsReconcile(*before, *after)) return;
-    // The spec decides whether and how roles are probed. Probing also stops while a group is
-    // deleted, so it must resume when the group is created again.
+    // Probe the group's pods again, because the spec determines whether and how roles are probed.
+    // This also resumes probing after a group was deleted and created again.
     if (after) reportPodsOf(*after);
     changed_(kubeapi::objectKey(change.latest()->meta), initial);
   }
@@ -294,7 +296,8 @@ class GroupCaches::Informers {
     if (!pod_changed_) return;
     if (!before || !after || roleMayDiffer(*before, *after))
       pod_changed_(kubeapi::objectKey(change.latest()->meta));
-    // When a leader comes or goes, the roles of the other members change, too.
+    // When a pod gains or loses the leader role, probe the whole shard, because the roles of the
+    // other members change too.
     const kubeapi::StatefulGroupPtr group = initial ? nullptr : groupOf(*change.latest());
     if (group == nullptr || (leadsSteadily(before, *group) == leadsSteadily(after, *group) &&
                              switchoverOf(before) == switchoverOf(after)))
@@ -309,7 +312,8 @@ class GroupCaches::Informers {
     reportGroups(change, initial);
   }
 
-  // A budget without the label of a group may select any pod of its namespace.
+  // A PodDisruptionBudget without the group label may select any pod in its namespace, so it
+  // requeues all groups there.
   void onChange(const ObjectChange<kubeapi::PodDisruptionBudget>& change, bool initial) {
     const auto lacks_label = [](const auto& budget) {
       return budget != nullptr && groupKey(budget->meta).empty();
@@ -356,7 +360,8 @@ class GroupCaches::Informers {
   void reportUnspreadGroups(const std::vector<base::Symbol>& keys, bool initial) {
     for (const auto& group : groups_.cache().list()) {
       const kubeapi::Condition* spread = kubeapi::findCondition(group->status.conditions, "Spread");
-      // A pair in one zone counts as spread until a second zone appears.
+      // Requeue a group with two voters even if Spread is True. Two voters in the same zone are
+      // considered spread only until a second zone appears.
       const bool is_pair = statefulgroup::wantedVoters(group->spec) == 2;
       if (spread == nullptr || (spread->status == "True" && !is_pair)) continue;
       const auto& domains = group->spec.topology.failure_domains;

@@ -1,14 +1,16 @@
-// GroupCaches: an informer for every resource that a StatefulGroup consists of. Reconciles read
-// their caches, and each change is reported for the groups that it concerns:
+// GroupCaches runs an informer for every resource that a StatefulGroup depends on. Reconciles read
+// from these caches, and each change enqueues the affected groups:
 //
 //   informer --> onChange() --> Changed --> ControlLoop::add() --> Reconciler::reconcile()
 //
-// The label stowage.dev/group names the group of a pod; owner references do not count here.
-// App::Impl::wire() in app.cc connects Changed to the ControlLoop.
+// A pod's group is determined by the label stowage.dev/group, not by owner references.
+// App::Impl::wire() in app.cc connects the Changed callback to the ControlLoop.
 //
-// First lists are consistent reads: a watch cache that lags could still show deleted objects.
-// Thread safety: start() and stop() from one owner; the rest from any thread.
-// Ownership: api, clock and metrics outlive it.
+// The initial lists are consistent reads, because the API server's watch cache may lag and still
+// contain deleted objects.
+//
+// Call start() and stop() from one thread. The other methods are thread safe. `api`, `clock` and
+// `metrics` must outlive this object.
 #pragma once
 
 #include <functional>
@@ -31,9 +33,10 @@ class GroupCaches final : public statefulgroup::GroupView {
   // Called on a watch thread when a group ("ns/name") needs a reconcile, so it must not block.
   // `initial` is true for objects of the first list.
   using Changed = std::function<void(const std::string& key, bool initial)>;
-  // A pod ("ns/name") was created or deleted, or its role may have changed. May be empty.
+  // Called when a pod ("ns/name") was created or deleted, or its role may have changed. This
+  // callback is optional.
   using PodChanged = std::function<void(const std::string& pod_key)>;
-  // The role that the pod with that uid reported last. May be empty.
+  // Returns the role that the pod with this UID last reported. This callback is optional.
   using RoleOf =
       std::function<std::optional<statefulgroup::ObservedRole>(const base::Symbol& pod_uid)>;
 
@@ -55,8 +58,8 @@ class GroupCaches final : public statefulgroup::GroupView {
 
   [[nodiscard]] std::optional<statefulgroup::Observed> observe(
       const std::string& ns, const std::string& name) const override;
-  // These look up a pod by "ns/name", and a group by a pod's label. They return null if it is not
-  // cached.
+  // pod() looks up a pod by "ns/name", and groupOf() looks up the group that a pod's label names.
+  // Both return null if the object is not cached.
   [[nodiscard]] kubeapi::MemberPodPtr pod(const std::string& key) const;
   [[nodiscard]] kubeapi::StatefulGroupPtr groupOf(const kubeapi::MemberPod& pod) const;
   [[nodiscard]] std::vector<kubeapi::MemberPodPtr> shardOf(const kubeapi::MemberPod& pod) const;
@@ -67,7 +70,8 @@ class GroupCaches final : public statefulgroup::GroupView {
   [[nodiscard]] std::vector<kubeapi::StatefulGroupPtr> groups() const;
   // Returns the keys of all pods that have the group label.
   [[nodiscard]] std::vector<std::string> podKeys() const;
-  // Counts the quarantined claims by group key. Groups without any are omitted.
+  // Returns the number of quarantined PersistentVolumeClaims by group key, and omits groups that
+  // have no such claim. A claim is quarantined when its member leaves the shard's consensus.
   [[nodiscard]] std::map<std::string, int> quarantinedClaims() const;
 
  private:

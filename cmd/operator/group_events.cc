@@ -13,7 +13,7 @@ constexpr const char* kController = "stowage-operator";
 
 GroupEvents::GroupEvents(k8sclient::EventRecorder& recorder, const std::string& host)
     : recorder_(recorder),
-      // The API takes at most 128 bytes.
+      // The API server limits reportingInstance to 128 bytes.
       instance_(base::utf8Prefix(std::string(kController) + "-" + host, 128)) {}
 
 void GroupEvents::record(const kubeapi::StatefulGroup& group,

@@ -1,5 +1,5 @@
-// GroupEvents records what reconciles report about groups as Events. It never blocks, and may drop
-// events. Thread safe. The recorder must outlive it.
+// GroupEvents records the reconciler's reports about groups as Kubernetes Events. It never blocks,
+// and may drop events. It is thread safe. The recorder must outlive it.
 #pragma once
 
 #include <string>

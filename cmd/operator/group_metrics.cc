@@ -23,7 +23,8 @@ namespace {
 
 constexpr std::array<const char*, 7> kConditions = {
     "Ready", "Available", "Progressing", "Degraded", "TemplateValid", "Spread", "StorageResizing"};
-// The reasons of Progressing that mean a stuck rollout. The status False alone can also mean idle.
+// These reasons of the Progressing condition mean that a rollout is stuck. The status False is not
+// enough, because an idle group has it too.
 constexpr std::array<std::string_view, 2> kStuck = {"ProgressDeadlineExceeded", "RolledBack"};
 
 enum Family : std::size_t {
@@ -132,9 +133,10 @@ base::MetricLabels with(base::MetricLabels labels, const char* name, const char*
   return labels;
 }
 
-// Returns nullopt for a group that is hibernated, being deleted or starting for the first time, so
-// that no alert fires. The same applies if the spec is unreadable, because the status is then stale
-// and Degraded reports it.
+// Returns the smallest number of spare voters in any shard of the group. Returns nullopt, so that
+// no alert fires, if the group is hibernated, being deleted or starting for the first time. It also
+// returns nullopt if the spec is unreadable: the status is then stale, and the Degraded condition
+// reports the problem.
 std::optional<int> headroom(const StatefulGroup& group) {
   if (group.spec.run_policy == kubeapi::group::RunPolicy::kHibernated || group.meta.deletion_time ||
       !group.unreadable.empty())
@@ -150,7 +152,8 @@ std::optional<int> headroom(const StatefulGroup& group) {
     if (!shard.available_voters) continue;
     const int needed = std::max(shard.min_healthy, statefulgroup::servingVoters(group.spec));
     const int spare = *shard.available_voters - needed;
-    // An added shard starts below its minimum. The condition says whether it has lost members.
+    // A newly added shard starts below its minimum. Ignore it, unless the Available condition
+    // reports that members are missing.
     const int established = group.status.established_shards;
     const bool is_added =
         established > 0 && shard.index >= established && shard.index < group.spec.shards;
@@ -172,14 +175,16 @@ bool rolloutStuck(const StatefulGroup& group) {
          std::find(kStuck.begin(), kStuck.end(), progressing->reason) != kStuck.end();
 }
 
-// Spread is also False if the cluster has too few zones, which moving pods cannot fix.
+// Check the reason and not the status. Spread is also False if the cluster has too few zones, which
+// moving pods cannot fix.
 bool isSkewed(const StatefulGroup& group) {
   const kubeapi::Condition* spread = kubeapi::findCondition(group.status.conditions, "Spread");
   return spread != nullptr &&
          (spread->reason == "Skewed" || spread->reason == "LeadersConcentrated");
 }
 
-// For a group that has never had a leader, only Ready has that reason.
+// Check all conditions, because a group that has never had a leader reports NoLeader only in the
+// Ready condition.
 bool hasNoLeader(const StatefulGroup& group) {
   return std::any_of(group.status.conditions.begin(), group.status.conditions.end(),
                      [](const auto& one) { return one.reason == statefulgroup::kNoLeader; });
@@ -261,7 +266,8 @@ std::vector<SeriesFamily> groupMetrics(const GroupFacts& facts) {
                                                     status.unhealthy_replicas_omitted);
     const std::string key = kubeapi::objectKey(group->meta);
     const auto quarantined = facts.quarantined.find(key);
-    // If claims are reused, a quarantined claim needs no decision by a user.
+    // If the group reuses claims automatically, report 0, because its quarantined claims need no
+    // action by a user.
     const bool waits =
         quarantined != facts.quarantined.end() && !statefulgroup::reusesClaims(group->spec);
     out[kQuarantined].series.emplace_back(labels, waits ? quarantined->second : 0);

@@ -17,13 +17,15 @@ const std::vector<base::MetricFamily>& groupMetricFamilies();
 
 struct GroupFacts {
   std::vector<kubeapi::StatefulGroupPtr> groups;
-  std::map<std::string, int> quarantined;  // claims, by the key of their group
-  // By group key. It covers only the groups that this replica has reconciled.
+  std::map<std::string, int> quarantined;  // The number of quarantined claims, by group key.
+  // The time that shards spent at or below their minimum of available members, by group key. It
+  // covers only the groups that this operator replica has reconciled.
   std::map<std::string, statefulgroup::MinAvailableTimes::Seconds> min_available_times;
 };
 
-// A group is exported with all its series or none. Above this limit, groups with an alert come
-// first, and namespaces take turns so that none can crowd out another.
+// The maximum number of groups whose series are exported. A group is never exported partly. Above
+// the limit, groups with an alert have priority, and groups are picked round-robin by namespace so
+// that one namespace cannot crowd out the others.
 inline constexpr std::size_t kMaxShownGroups = 2000;
 std::vector<serving::SeriesFamily> groupMetrics(const GroupFacts& facts);
 

@@ -12,7 +12,7 @@
 
 namespace {
 
-using namespace stowage;  // one file, nothing includes it
+using namespace stowage;  // This is safe, because no other file includes this one.
 
 constexpr const char* kProgram = "stowage-operator";
 

@@ -117,7 +117,7 @@ std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* con
 }
 
 std::string optionsYaml(const Options& options) {
-  // A JSON string is a YAML string.
+  // Strings are quoted as JSON, because every JSON string is also valid YAML.
   return fmt::format(
       "namespace: {}\nschedulerName: {}\nagentImage: {}\nworkers: {}\nresyncPeriodSeconds: "
       "{}\nhookServiceAccount: "

@@ -69,7 +69,8 @@ statefulgroup::UsableDomains usableDomainsOf(std::function<DomainCounts::Nodes()
     for (const CountedDomains& known : counted) {
       if (known.topology_key == topology_key && known.rules == pod.node_rules) return known.count;
     }
-    // The pod's own domain counts, even if its node has got a taint since.
+    // The result is at least 1, because the pod's current domain is usable even if its node was
+    // tainted after the pod was scheduled.
     const int count = std::max(countUsableDomains(nodes(), pod.node_rules, topology_key), 1);
     counted.push_back({pod.node_rules, topology_key, count});
     return count;

@@ -1,5 +1,6 @@
-// Counts the failure domains in which a member's pod may run. The condition Spread needs that
-// number to tell a shard that could be spread from one that the user has confined.
+// Counts the failure domains in which a member's pod may run. The Spread condition uses this number
+// to distinguish a shard that could be spread further from a shard that the user has restricted to
+// fewer domains.
 #pragma once
 
 #include <functional>
@@ -9,7 +10,7 @@
 
 namespace stowage::operator_cmd {
 
-// The result keeps its counts, so it belongs to one reconcile and is not thread safe.
+// The returned function caches its counts. Use it for only one reconcile, and from one thread.
 statefulgroup::UsableDomains usableDomainsOf(std::function<DomainCounts::Nodes()> nodes);
 
 }  // namespace stowage::operator_cmd

@@ -59,8 +59,8 @@ std::string failureText(int status, const std::string& message) {
   return "HTTP " + std::to_string(status) + (message.empty() ? "" : ": " + message);
 }
 
-// An oversized response must not give kResourceExhausted, which tells callers that the agent was
-// not called.
+// Maps a transport error to the code for the caller. An oversized response must not be reported as
+// kResourceExhausted, because callers take that code to mean that the agent was not called.
 base::Code withoutAnswer(base::Code code) {
   if (code == base::Code::kResourceExhausted) return base::Code::kInternal;
   return code == base::Code::kTimeout ? code : base::Code::kUnavailable;
@@ -90,7 +90,7 @@ base::Result<AgentClient::Exchange> AgentClient::exchange(HookLimiter* turns,
   k8sclient::HttpRequest request;
   request.method = body.empty() ? k8sclient::Method::kGet : k8sclient::Method::kPost;
   request.target = path;
-  // Without a token no agent is called.
+  // Never call an agent without a token.
   const auto token = tokens_.tokenFor(pod.meta.ns.str());
   if (!token) return base::fail(base::Code::kUnauthorized, token.error().message());
   const auto turn = turns != nullptr ? turns->take(pod.meta.ns.str()) : std::nullopt;
@@ -162,7 +162,7 @@ base::Result<kubeapi::hooks::Role> AgentClient::role(const kubeapi::MemberPod& p
                                                      const kubeapi::group::Hook& hook,
                                                      Probe probe) {
   std::string path(kubeapi::hooks::kRolePath);
-  // Other agents may not expect a query.
+  // Add the parameter only for stowage-agent, because other agents may not accept a query string.
   if (probe == Probe::kHeld && hook.of_agent) path += "?wait=true";
   auto answer = exchange(probe == Probe::kUnlimited ? nullptr : &probing_, pod, hook, path, {});
   if (!answer) return base::fail(answer.error());

@@ -1,8 +1,9 @@
-// AgentClient: calls the agents in members' pods over HTTP, at the addresses of the pods. Each call
-// has a token by which the agent recognises the operator (docs/reference/hooks.md). Thread safety:
-// any thread. Each call blocks its caller for at most the hook's timeout, and while it waits for a
-// token. HookLimiter limits the number of concurrent calls; calls for roles have a limit of their
-// own. Ownership: tokens, clock and metrics outlive it.
+// AgentClient calls the agent of a member over HTTP, at the pod's IP address. Each request carries
+// a token that authenticates the operator (docs/reference/hooks.md). One HookLimiter limits the
+// concurrent role probes, and a second one limits all other calls.
+//
+// It is thread safe. A call blocks while it obtains a token, and then for at most the hook's
+// timeout. `tokens`, `clock` and `metrics` must outlive this object.
 #pragma once
 
 #include <cstdint>
@@ -27,12 +28,12 @@ class AgentClient final : public statefulgroup::HookCaller {
   statefulgroup::HookAnswer ask(const statefulgroup::HookRequest& request) override;
   enum class Probe : std::uint8_t {
     kPlain,
-    kHeld,       // a long poll: stowage-agent answers on a role change, or after a moment
+    kHeld,  // long polling: stowage-agent responds when the role changes, or after a short time
     kUnlimited,  // bypasses HookLimiter, because the caller limits these calls
   };
-  // Fails without calling the agent if too many calls are running (kResourceExhausted) or there is
-  // no token (kUnauthorized). kTimeout and kUnavailable mean that the agent did not respond, and
-  // other codes that its response was invalid.
+  // Asks the agent for its role. The agent is not called if too many calls are running
+  // (kResourceExhausted) or if there is no token (kUnauthorized). kTimeout and kUnavailable mean
+  // that the agent did not respond. Any other code means that its response was invalid.
   base::Result<kubeapi::hooks::Role> role(const kubeapi::MemberPod& pod,
                                           const kubeapi::group::Hook& hook,
                                           Probe probe = Probe::kPlain);
@@ -43,7 +44,8 @@ class AgentClient final : public statefulgroup::HookCaller {
     int status = 0;
     std::string body;
   };
-  // Sends a GET if `body` is empty, and a POST otherwise. `turns` may be null.
+  // Sends a GET if `body` is empty, and a POST otherwise. If `turns` is null, no concurrency limit
+  // applies.
   base::Result<Exchange> exchange(HookLimiter* turns, const kubeapi::MemberPod& pod,
                                   const kubeapi::group::Hook& hook, const std::string& path,
                                   std::string body);

@@ -1,11 +1,11 @@
 // HookLimiter decides whether an agent may be called now. A hanging agent blocks a worker until the
 // hook's timeout, which a tenant can set to up to a minute. Namespaces whose agents are slow, or
-// recently were, share a part of the workers, and each gets only a few. They can therefore delay
-// each other, but no other namespace. Because any agent may hang, all calls together leave one
-// worker free for groups without agents.
+// recently were, may together use only a part of the workers, and each of them only a few. Slow
+// namespaces can therefore delay each other, but not other namespaces. Because any agent may hang,
+// the total number of calls is also limited, which keeps one worker free for groups without agents.
 //
-// It is thread safe and never blocks. It remembers a namespace for a minute after its last slow
-// call. The clock must outlive it, and it must outlive every Turn.
+// It is thread safe and never blocks. A namespace is considered slow for a minute after its last
+// slow call. The clock must outlive the limiter, and the limiter must outlive every Turn.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +30,7 @@ class HookLimiter {
     int slow_of_one = 1;
   };
 
-  // The permission for one call, which is released by the destructor.
+  // A Turn is the permission to make one call. Its destructor releases the permission.
   class Turn {
    public:
     Turn(HookLimiter& turns, std::string ns, base::SteadyTime began);

@@ -15,7 +15,8 @@ using Json = nlohmann::json;
 constexpr auto kCallTimeout = std::chrono::seconds(5);
 // The requested lifetime of a token. The API server may grant a different one.
 constexpr std::chrono::seconds kTokenLifetime(3600);
-// Tenants control the agents. One that rejects every token must not cause a flood of TokenRequests.
+// The minimum time between TokenRequests for a namespace. Tenants control the agents, and an agent
+// that rejects every token must not cause a flood of requests.
 constexpr auto kPause = std::chrono::seconds(5);
 
 k8sclient::CallOptions callOptions() {
@@ -115,8 +116,8 @@ base::Status HookTokens::renew(const std::string& ns, Entry& entry) {
   const auto ends = base::parseTime(textAt(json, "/status/expirationTimestamp"));
   if (token.empty() || !ends || token.find_first_of("\r\n") != std::string::npos)
     return {base::Code::kInternal, "the answer to a TokenRequest has no token"};
-  // The server's clock may differ from ours, so the lifetime is the difference of two of its times,
-  // and at most what was requested.
+  // Compute the lifetime from two timestamps of the API server, because its clock may differ from
+  // the local clock. Cap it at the requested lifetime.
   const auto issued = base::parseTime(textAt(json, "/metadata/creationTimestamp"));
   const auto life = std::clamp<base::Duration>(*ends - issued.value_or(clock_.wallNow()),
                                                std::chrono::seconds(0), kTokenLifetime);

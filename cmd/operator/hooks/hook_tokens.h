@@ -1,8 +1,10 @@
-// HookTokens: the tokens that the operator sends to agents, one for each namespace. The API server
-// issues them (TokenRequest, authentication.k8s.io/v1) for the operator's service account and an
-// audience that only agents of that namespace accept. So the agent of one tenant cannot use its
-// token with the agents of another one (docs/decisions/0013). Thread safety: any thread; a call
-// blocks during the request to the API server. Ownership: client and clock outlive it.
+// HookTokens provides the tokens that the operator sends to agents, one for each namespace. The API
+// server issues them (TokenRequest, authentication.k8s.io/v1) for the operator's service account,
+// with an audience that only the agents of that namespace accept. One tenant's agent therefore
+// cannot replay a token to the agents of another tenant (docs/decisions/0013).
+//
+// It is thread safe. A call blocks while it requests a token from the API server. `api` and `clock`
+// must outlive this object.
 #pragma once
 
 #include <map>
@@ -23,14 +25,14 @@ using kubeapi::hooks::ServiceAccount;
 
 class HookTokens {
  public:
-  // If `account` is unset, the API server is asked on first use for the account of our own
-  // credentials.
+  // If `account` is unset, the first use looks up the operator's own service account with a
+  // SelfSubjectReview.
   HookTokens(k8sclient::ApiClient& api, std::optional<ServiceAccount> account, base::Clock& clock,
              std::stop_token stop);
 
-  // A token for agents in `ns`. It is renewed when a fifth of its lifetime is left. If that fails,
-  // the old token is used until it expires. There is at most one request in five seconds for a
-  // namespace, whatever its agents and the API server answer.
+  // Returns a token for the agents in `ns`. The token is renewed when a fifth of its lifetime is
+  // left. If the renewal fails, the old token is used until it expires. Each namespace causes at
+  // most one TokenRequest every five seconds, even if requests fail or agents reject the token.
   base::Result<std::string> tokenFor(const std::string& ns);
   // Reports that an agent refused `token`. If the last token request is at least five seconds old,
   // the next call requests a new token.
@@ -42,10 +44,10 @@ class HookTokens {
 
  private:
   struct Entry {
-    base::Mutex asking;  // one request at a time
+    base::Mutex asking;  // Allows only one TokenRequest at a time.
     std::string token GUARDED_BY(asking);
-    base::Status failure GUARDED_BY(asking);        // of the last request
-    base::SteadyTime ask_again GUARDED_BY(asking);  // earliest next request
+    base::Status failure GUARDED_BY(asking);        // The result of the last request.
+    base::SteadyTime ask_again GUARDED_BY(asking);  // The earliest time of the next request.
     base::SteadyTime renew_at GUARDED_BY(asking);
     base::SteadyTime ends_at GUARDED_BY(asking);
   };

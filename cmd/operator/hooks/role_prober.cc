@@ -17,15 +17,17 @@ namespace {
 
 // Each probe of a hanging agent blocks one of these workers for the hook's timeout.
 constexpr int kWorkersForHanging = 8;
-// This is the default timeout. A slower response blocks a worker as much as a missing one.
+// An agent is treated as hanging if a probe takes this long, which is the default probe timeout. A
+// late response blocks a worker just as a missing response does.
 constexpr base::Duration kHanging = std::chrono::seconds(2);
-// A pod on a lost node may stay for days. When it is ready again, it is asked at once.
+// The probe interval for a hanging agent whose pod is not ready. Such a pod may remain on a failed
+// node for days. It is probed at once when it becomes ready again.
 constexpr base::Duration kPauseForLost = std::chrono::seconds(10);
-// The error text is refreshed only this often, because a changing text would write the status at
-// every probe.
+// The error message is refreshed only once per this many failures. A message that keeps changing
+// would otherwise cause a status update after every probe.
 constexpr int kFailuresPerText = 10;
-// The retry delay when HookLimiter denies a call. It barely delays the neighbours of a slow pod,
-// and avoids a busy loop.
+// The retry delay when HookLimiter denies a call. It avoids a busy loop, but is short enough that a
+// slow pod barely delays the probes of other pods.
 constexpr base::Duration kNextTurn = std::chrono::milliseconds(100);
 // The shortest probe interval while a shard waits for a leader.
 constexpr base::Duration kMinPause = std::chrono::milliseconds(200);
@@ -120,8 +122,9 @@ bool RoleProber::hangs(const kubeapi::MemberPod& pod) const {
   return known != nullptr && known->hangs;
 }
 
-// When a network fails or recovers, the probes of a shard notice it one after another. The fault is
-// specific to this member only if another member answered between two of its failures.
+// When the network fails or recovers, the probes of a shard's members notice it at different times.
+// A failure is therefore attributed to this member alone only if another member has answered
+// between two failed probes of this member.
 RoleProber::Probe RoleProber::beginProbe(const Subject& subject) const {
   const base::MutexLock lock(mutex_);
   Probe probe{clock_.now()};
@@ -152,9 +155,9 @@ void RoleProber::add(const std::string& pod_key) {
   loop_.add(pod_key);
 }
 
-// A single response with a lower term may just be late, while a series of them means that the
-// member was reset. Databases report no term or no role during a demotion, so such responses are
-// accepted at once.
+// A response with a lower term is accepted only after `threshold` such responses in a row: a single
+// one may just be delayed, but a series means that the member was reset. A response without a term
+// or without a role is accepted at once, because databases respond that way during a demotion.
 void RoleProber::keepAnswer(Known& known, const kubeapi::hooks::Role& answer,
                             std::int32_t threshold) {
   known.failures = 0;
@@ -172,7 +175,8 @@ void RoleProber::keepAnswer(Known& known, const kubeapi::hooks::Role& answer,
 
 void RoleProber::keepFailure(Known& known, const Subject& subject, const base::Status& error) {
   const kubeapi::group::RoleProbe& rules = subject.group->spec.role_probe;
-  // The extra probes while a shard awaits a leader must not reach the failure threshold sooner.
+  // Count at most one failure per probe period. Otherwise the faster probes while a shard waits for
+  // a leader would reach the failure threshold too early.
   if (subject.awaits_leader && known.last_failure &&
       clock_.now() - *known.last_failure < std::chrono::seconds(rules.period_seconds))
     return;
@@ -180,15 +184,16 @@ void RoleProber::keepFailure(Known& known, const Subject& subject, const base::S
   if (++known.failures < rules.failure_threshold) return;
   known.role.role = {};
   const bool silent = isSilence(error.code());
-  // Refresh the message now and then, because it may have changed to an instruction for the
-  // administrator.
+  // Refresh the message periodically, because the agent may have replaced it with repair
+  // instructions for the administrator.
   if (known.role.error.empty() || silent != known.role.unreachable ||
       (!silent && known.failures % kFailuresPerText == 0))
     known.role.error = error.message();
   known.role.unreachable = silent;
-  // Without a token no agent was called, so there is no reason to doubt the role labels.
+  // If the operator had no token, it did not call the agent, so the pod's existing role label is
+  // still trusted.
   if (!known.answered && error.code() != base::Code::kUnauthorized) known.role.unanswered = true;
-  // Logged once each time that an agent stops answering.
+  // Log only when the threshold is reached, and not for every further failure.
   if (known.failures == rules.failure_threshold)
     base::log().warn("a member does not report its role",
                      {{"pod", kubeapi::objectKey(subject.pod->meta)}, {"error", error.message()}});
@@ -227,8 +232,9 @@ bool RoleProber::keep(const std::string& pod_key, const Subject& subject, const 
          before.unanswered != known.role.unanswered || before.error != known.role.error;
 }
 
-// Probes quickly while clients wait for the next leader's label. The interval grows with the wait,
-// because a shard may be without a leader for a long time.
+// Returns the delay until the next probe. It is short while the shard has no leader, because
+// clients wait for the new leader's role label. It then grows, because a shard may be without a
+// leader for a long time.
 base::Duration RoleProber::untilNextProbe(const std::string& pod_key, const Subject& subject) {
   const base::Duration period = std::chrono::seconds(subject.group->spec.role_probe.period_seconds);
   const base::MutexLock lock(mutex_);
@@ -272,7 +278,7 @@ ReconcileResult RoleProber::probe(const std::string& pod_key, bool of_hanging) {
   if (!answer) failures_.at(reasonOf(answer.error().code()))->increment();
   if (keep(pod_key, subject, probe, answer)) changed_(kubeapi::objectKey(subject.group->meta));
   base::Duration pause = untilNextProbe(pod_key, subject);
-  // Long-polling probes follow each other without a gap.
+  // Subtract the time that the long poll has already waited, so that long polls run back to back.
   if (subject.switches_over && answer) pause -= std::min(took, pause);
   loopOf(hangs(*subject.pod)).addAfter(pod_key, pause);
   return {};

@@ -1,9 +1,9 @@
-// RoleProber asks the agents of groups with an HTTP role probe for their roles, and stores the
-// answers by pod uid. While a shard waits for a leader, it probes quickly at first and then slows
-// down. Hanging agents have their own queue and workers.
+// RoleProber polls each member's agent for its role, if the group has an HTTP role probe, and
+// stores the answers by pod UID. While a shard waits for a leader, it probes quickly at first and
+// then slows down. Agents that hang are probed from a separate queue with its own workers.
 //
-// One owner calls start() and stop(), and any thread may call the rest. The agents, clock and
-// metrics must outlive it.
+// Call start() and stop() from one thread. The other methods are thread safe. `agents`, `clock` and
+// `metrics` must outlive this object.
 #pragma once
 
 #include <array>
@@ -29,8 +29,8 @@ namespace stowage::operator_cmd {
 
 class RoleProber {
  public:
-  // Limits the probes of agents that answered last time. It is generous because all members of a
-  // lost node hang at once.
+  // The limits for concurrent probes of agents that responded to their last probe. They are high,
+  // because all agents on a failed node start to hang at the same time.
   static constexpr HookLimiter::Limits kTurns{40, 32, 16};
 
   struct Subject {
@@ -40,9 +40,9 @@ class RoleProber {
     bool switches_over = false;            // a member of the shard is switching over
     std::vector<base::Symbol> shard = {};  // the uids of the shard's pods
   };
-  // The pod with that key ("ns/name") and its group; either may be null.
+  // Returns the pod with this key ("ns/name") and its group. Either may be null.
   using Lookup = std::function<Subject(const std::string& pod_key)>;
-  // Gets the key "ns/name" of a group when the role of a member has changed.
+  // Called with a group's key ("ns/name") when the role of one of its members has changed.
   using Changed = std::function<void(const std::string& group_key)>;
 
   RoleProber(AgentClient& agents, Lookup lookup, Changed changed, base::Clock& clock,
@@ -50,14 +50,15 @@ class RoleProber {
 
   void start();
   void stop();
-  // The pod is new or has changed: its agent is asked soon, if the group has a role probe.
+  // Call this when a pod is new or has changed. It queues a probe of the pod's agent, if the group
+  // has a role probe.
   void add(const std::string& pod_key);
 
   // Returns whether any probe is running or queued.
   [[nodiscard]] bool busy();
 
-  // The last role that the pod with that uid reported; empty after failureThreshold failed probes.
-  // nullopt: nothing is known yet.
+  // Returns the role that the pod with this UID last reported, or nullopt if nothing is known yet.
+  // The role is empty after failureThreshold consecutive failed probes.
   [[nodiscard]] std::optional<statefulgroup::ObservedRole> roleOf(const base::Symbol& uid) const;
 
  private:
@@ -72,7 +73,8 @@ class RoleProber {
     bool hangs = false;                                 // the last probe was too slow
     std::optional<base::SteadyTime> reached_at;         // when the last answered probe began
     std::optional<base::SteadyTime> unreachable_since;  // end of the first unanswered probe
-    bool fails_alone = false;  // another agent of its shard was reached between two failures
+    // True if another agent of the shard answered between two failed probes of this agent.
+    bool fails_alone = false;
   };
   struct Probe {
     base::SteadyTime begin;
