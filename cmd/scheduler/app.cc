@@ -43,7 +43,8 @@ namespace {
 constexpr base::Duration kBindGrace = std::chrono::milliseconds(1500);
 constexpr base::Duration kSendGrace = std::chrono::milliseconds(400);
 constexpr base::Duration kTraceGrace = std::chrono::milliseconds(200);
-// How long a debug page waits. A decision takes milliseconds, and /livez reports a hung thread.
+// How long a debug page waits for the scheduling thread. A scheduling decision takes only
+// milliseconds, and /livez reports a hung thread.
 constexpr base::Duration kDebugPatience = std::chrono::seconds(5);
 // A call to a healthy API server takes a few milliseconds, so eight sender threads can send more
 // bindings than one API server can handle.
@@ -97,7 +98,8 @@ class App::Impl {
   // Called on the thread that reloads the configuration.
   base::Status reconfigure(const config::SchedulerConfig& config);
   void makeVersion();
-  // Sets `condition`. Scheduling starts once this instance leads and knows the emulated version.
+  // Sets `condition`, which is either leads_ or knows_version_. Scheduling starts once both are
+  // true.
   void decideOnce(std::atomic<bool>& condition);
 
   const Settings settings_;
@@ -138,7 +140,7 @@ class App::Impl {
   std::atomic<bool> knows_version_{false};
   std::unique_ptr<EvictionWebhook> webhook_;  // It is null if the webhook is off.
 
-  // Cancels waits for space in the loop's inbox once the loop has ended.
+  // After the scheduling loop has ended, this unblocks threads that wait for space in its inbox.
   std::stop_source answers_stop_;
   std::jthread loop_thread_;
 };
@@ -372,8 +374,8 @@ void App::Impl::addHealthChecks() {
     return {base::Code::kUnavailable,
             "the scheduling thread has not processed the first lists yet"};
   });
-  // The chart routes pods to Stowage while a replica is ready, so a standby must not stay ready
-  // when no pod would be scheduled.
+  // The chart routes new pods to Stowage as long as any replica is ready. A standby must therefore
+  // become unready if there is no active leader to schedule those pods.
   health.add("leader-active", HealthGroup::kReadyz,
              [this] { return foundation_.checkSomebodyLeads(); });
   bind_permission_ = std::make_unique<BindPermission>(*version_api_, foundation_.clock());
@@ -401,8 +403,8 @@ base::Status App::Impl::start(std::function<void()> on_lost) {
   watches_->start(settings_.options.resource_claims);
   reload_->start();
   version_->start();
-  // Check only if routing is on. Otherwise the scheduler may be meant to bind pods in only some
-  // namespaces.
+  // Check the cluster-wide permission to bind only if the chart routes pods to this scheduler.
+  // Otherwise the scheduler may deliberately be limited to some namespaces.
   if (!settings_.config.rebalancing.routed_to.empty()) bind_permission_->start();
   if (foundation_.elects()) {
     foundation_.startElecting();
@@ -431,7 +433,8 @@ void App::Impl::elect(std::function<void()> on_lost) {
   foundation_.elect(std::move(options), work, std::move(on_lost));
 }
 
-// Called once: by the leader's thread, or by stop() when there is no election or no leadership.
+// Stops scheduling. The leader's thread calls this before the lease is released. stop() also calls
+// it, which covers a standby and a scheduler without leader election.
 void App::Impl::endScheduling() {
   rebalance_->requestStop();
   loop_->setDeciding(false);

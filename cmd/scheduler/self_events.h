@@ -10,10 +10,10 @@ namespace stowage::scheduler_cmd {
 
 class SelfEvents {
  public:
-  // Events come from `controller` on `host`.
+  // `controller` and `host` form the events' reportingController and reportingInstance.
   SelfEvents(k8sclient::EventRecorder& recorder, k8sclient::ObjectReference lease,
              std::string controller, const std::string& host);
-  // `reason` and `action` as in events.k8s.io/v1.
+  // `reason` and `action` are the Event fields of the same names in events.k8s.io/v1.
   void tell(k8sclient::EventType type, const char* reason, const char* action, std::string note);
 
  private:

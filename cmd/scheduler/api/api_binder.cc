@@ -14,8 +14,8 @@ namespace {
 using scheduling::BindOutcome;
 using scheduling::BindRequest;
 
-// After this time the outcome is kUnknown, and the scheduler reads the pod. The API server's own
-// limit is 34 s, so the bind may still succeed after that read. The watch then shows it.
+// After this timeout the outcome is kUnknown, and the scheduler reads the pod. The API server's own
+// timeout is 34 s, so the binding may still succeed after that read. The pod watch then reports it.
 constexpr base::Duration kBindTimeout = std::chrono::seconds(20);
 
 // The API server also answers 409 if an earlier attempt has bound the pod to our node and its

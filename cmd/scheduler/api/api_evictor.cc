@@ -80,7 +80,8 @@ class EvictionWrite final : public k8sclient::ObjectCall {
   EvictionWrite(Eviction eviction, k8sclient::ApiClient& api, const ApiEvictor::Evicted& done)
       : eviction_(std::move(eviction)), api_(api), done_(done) {}
 
-  // Each call has a separate key: two preemptors may share a victim, and each needs an answer.
+  // The key includes the preemptor, so that the dispatcher keeps the calls separate if two
+  // preemptors evict the same victim. Each preemptor needs its own result.
   [[nodiscard]] base::Symbol object() const override {
     return eviction_.preemptor.uid.str() + "/" + eviction_.victim.uid.str();
   }
@@ -128,8 +129,9 @@ class EvictionWrite final : public k8sclient::ObjectCall {
       outcome_ = WriteOutcome::kGone;
       return {};
     }
-    // A 409 may mean that another pod has the name, or be an unrelated conflict. Like a missing
-    // response, it does not show whether the pod still exists.
+    // Read the pod if the response does not show whether it still exists. That is the case if there
+    // was no response, and after a 409, which can mean a new pod with the same name or an unrelated
+    // conflict.
     if (error.code == base::Code::kConflict || error.outcome_unknown) {
       const auto presence = lookAt(api_, eviction_.victim, stop);
       if (presence == Presence::kGone) outcome_ = WriteOutcome::kGone;

@@ -1,6 +1,6 @@
-// ApiEvictor implements scheduling::Evictor. It gives a victim the condition DisruptionTarget, and
-// then deletes it with its UID as a precondition, so that a new pod with the same name is safe.
-// kube-scheduler deletes by name only (docs/reference/deviations.md).
+// ApiEvictor implements scheduling::Evictor. It sets the DisruptionTarget condition on a preemption
+// victim, and then deletes the pod. The pod's UID is a precondition, so that a new pod with the
+// same name is not deleted. kube-scheduler deletes by name only (docs/reference/deviations.md).
 // nominate() and evict() are thread safe and never block. The dispatcher and the client must
 // outlive this object.
 #pragma once

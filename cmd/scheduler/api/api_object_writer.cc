@@ -35,7 +35,8 @@ k8sclient::ResourceType resourceOf(const scheduling::SetGangPhase& /*change*/) {
   return {"scheduling.volcano.sh", "v1beta1", "podgroups"};
 }
 
-// Volcano's CRD has no status subresource.
+// Returns whether the write goes to the status subresource. Volcano's PodGroup CRD has no such
+// subresource, so its phase is patched on the object itself.
 bool writesStatus(const ObjectWrite& write) {
   return std::holds_alternative<scheduling::SetGangCondition>(write.change);
 }
@@ -118,7 +119,8 @@ class ConditionalWrite final : public k8sclient::ObjectCall {
     answer_.error = "not sent";
   }
 
-  // Each call has a separate key: two pods may write to one object, and each needs an answer.
+  // The key includes the pod, so that the dispatcher keeps the calls separate if two pods cause
+  // writes to the same object. Each pod needs its own result.
   [[nodiscard]] base::Symbol object() const override {
     const ObjectWrite& write = answer_.write;
     return write.pod.uid.str() + "/" + write.ns.str() + "/" + write.name.str() + "/" +

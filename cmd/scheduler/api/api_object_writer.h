@@ -1,7 +1,7 @@
-// ApiObjectWriter implements scheduling::ObjectWriter with merge patches. Each has the
-// resourceVersion that the decision was based on as a precondition, so it fails with 409 if the
-// object has changed since. A PUT is impossible, because the scheduler keeps only the fields that
-// it needs (docs/reference/deviations.md).
+// ApiObjectWriter implements scheduling::ObjectWriter with merge patches. Each patch includes the
+// resourceVersion that the scheduling decision was based on, so it fails with 409 if the object has
+// changed since. A PUT is not possible, because the scheduler caches only the fields that it needs
+// (docs/reference/deviations.md).
 // write() is thread safe and never blocks. The dispatcher and the client must outlive this object.
 #pragma once
 

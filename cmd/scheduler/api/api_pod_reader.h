@@ -16,13 +16,13 @@ inline constexpr const char* kPodReadCall = "pod_read";
 
 class ApiPodReader final : public scheduling::PodReader {
  public:
-  // Called on a sender thread, with nullopt if the read failed and with null if the pod does not
-  // exist.
+  // Called on a sender thread with the pod. The value is nullopt if the read failed, and a null
+  // pointer if the pod does not exist.
   using Done =
       std::function<void(const scheduling::PodRef&, const std::optional<kubeapi::PodPtr>&)>;
 
-  // Use a different `dispatcher` than for writes, so that a read neither waits behind a write nor
-  // is mistaken for one.
+  // Do not pass the dispatcher that sends writes. A read would wait behind the writes there, and
+  // the dispatcher could treat it as a write to the same pod.
   ApiPodReader(k8sclient::CallDispatcher& dispatcher, k8sclient::ApiClient& api, Done done)
       : dispatcher_(dispatcher), api_(api), done_(std::move(done)) {}
   bool refetch(const scheduling::PodRef& pod) override;

@@ -1,7 +1,7 @@
 // ApiStatusWriter implements scheduling::PodStatusWriter with strategic merge patches of
-// pods/<name>/status. Unlike kube-scheduler's, each patch has the pod's UID, so that it cannot
-// change a new pod with the same name (docs/reference/deviations.md). Queued patches for one pod
-// are merged.
+// pods/<name>/status. Unlike in kube-scheduler, each patch includes the pod's UID, so that it
+// cannot change a new pod with the same name (docs/reference/deviations.md). Queued patches for one
+// pod are merged.
 // patchStatus() is thread safe and never blocks. The constructor's arguments must outlive this
 // object.
 #pragma once

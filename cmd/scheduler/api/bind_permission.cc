@@ -6,8 +6,8 @@ namespace stowage::scheduler_cmd {
 namespace {
 
 constexpr base::Duration kPermissionInterval = std::chrono::seconds(15);
-// One refusal is not enough, because tools that replace a ClusterRoleBinding delete it for a
-// moment.
+// A single denial is tolerated, because some tools update a ClusterRoleBinding by deleting and
+// recreating it.
 constexpr int kRefusalsUntilUnready = 3;
 
 constexpr const char* kBindReview =

@@ -1,6 +1,7 @@
-// BindPermission regularly asks the API server whether the scheduler may still bind pods. Without
-// this check, a leader could keep its Lease, which another role covers, and a standby would never
-// notice the loss. Thread safe. The constructor's arguments must outlive it.
+// BindPermission periodically asks the API server whether the scheduler may still bind pods. The
+// Lease does not reveal a loss of that permission: a different RBAC role grants access to the
+// Lease, so the leader would keep renewing it and a standby would notice nothing. It is thread
+// safe. The constructor's arguments must outlive it.
 #pragma once
 
 #include <atomic>
@@ -16,7 +17,8 @@ class BindPermission {
   BindPermission(k8sclient::ApiClient& api, base::Clock& clock) : api_(api), clock_(clock) {}
 
   void start();
-  // Asks once. A request that fails changes nothing, because the Lease reveals a lost connection.
+  // Sends one SelfSubjectAccessReview. A failed request is ignored, because leader election already
+  // detects a lost connection.
   void ask(const std::stop_token& stop = {});
   // Fails after several refusals in a row.
   [[nodiscard]] base::Status check() const;

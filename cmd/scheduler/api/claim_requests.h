@@ -1,5 +1,6 @@
-// Builds the API requests for the writes of the DynamicResources plugin. Changes are merge patches,
-// because a PUT would drop what drivers have written into the status. A pure function.
+// Builds the API requests for the writes of the DynamicResources plugin. Updates are sent as merge
+// patches, because a PUT would drop what DRA drivers have written into the ResourceClaim's status.
+// claimRequest() is a pure function.
 #pragma once
 
 #include <string>

@@ -107,7 +107,8 @@ bool needsUpdate(const scheduling::ObjectWrite& write, const k8sclient::ApiError
   };
   const bool immutable =
       says(422, "field is immutable") || says(422, "cannot be modified once set");
-  // The device data in a claim's status are also raw bytes, and only the driver may change them.
+  // A patch can also appear to change the device data in the claim's status. That data is stored as
+  // raw bytes too, and only the driver may change it.
   if (const auto* status = claimChangeOf<scheduling::SetClaimStatus>(write))
     return status->allocate == nullptr && !status->deallocate &&
            (immutable || says(422, "resourceclaims/driver") || says(403, "resourceclaims/driver"));
@@ -120,13 +121,14 @@ k8sclient::ApiResult<std::string> updateClaim(k8sclient::ApiClient& api, const s
                                               const scheduling::ObjectWrite& write,
                                               const k8sclient::CallOptions& options,
                                               const std::stop_token& stop) {
-  // The scheduler may get the claim, but not its status.
+  // Remove "/status" from the path for the GET, because the scheduler has no permission to get that
+  // subresource.
   const std::string whole = claimChangeOf<scheduling::SetClaimStatus>(write) == nullptr
                                 ? path
                                 : path.substr(0, path.rfind('/'));
   auto claim = api.call(k8sclient::Method::kGet, whole, {}, k8sclient::kProtobuf, options, stop);
   if (!claim) {
-    // The server's error message is also encoded as protobuf.
+    // Replace the server's error message, which is encoded as protobuf and therefore unreadable.
     if (const int status = claim.error().http_status; status != 0)
       claim.error().message = "cannot get the claim: HTTP " + std::to_string(status);
     return claim;

@@ -1,7 +1,8 @@
-// Changes a claim that cannot be patched. The API server stores opaque parameters as their author
-// sent them, and compares them byte by byte. JSON drops their white space and escapes some
-// characters, so every patch then seems to change the immutable spec or allocation. Only protobuf
-// keeps the bytes. Blocks its caller.
+// Updates a ResourceClaim with a protobuf PUT when a JSON patch is rejected. The API server stores
+// a claim's opaque parameters exactly as they were sent, and compares them byte by byte. A patch
+// encodes them again as JSON, which removes white space and escapes some characters. The patch then
+// appears to change the immutable spec or allocation. Only protobuf preserves the bytes.
+// updateClaim() blocks.
 #pragma once
 
 #include <stop_token>

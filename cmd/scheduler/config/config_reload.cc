@@ -33,7 +33,7 @@ std::string commented(const std::string& text) {
   return out + "\n";
 }
 
-// Empty when the file cannot be read, with the reason in `error`.
+// Returns the file's content. If the file cannot be read, it returns "" and sets `error`.
 std::string fileText(const std::string& file, std::string& error) {
   auto text = k8sclient::readFile(file);
   if (text) return std::move(*text);

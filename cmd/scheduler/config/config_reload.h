@@ -1,8 +1,10 @@
-// ConfigReload: applies changes of the file of --config while the scheduler runs. It reads the file
-// as strictly as at the start. An invalid file changes nothing, and some fields take effect only
-// after a restart. Each result is logged, counted, recorded as an event and shown at /configz.
-// Thread safety: start() and stop() from one owner; look() and configz() from any thread.
-// Ownership: events, clock and metrics outlive it.
+// ConfigReload applies changes to the --config file while the scheduler runs. It validates the file
+// as strictly as at startup. An invalid file changes nothing, and some fields take effect only
+// after a restart. Each result is logged, counted in a metric, recorded as an event and shown at
+// /configz.
+//
+// Call start() and stop() from one thread. look() and configz() are thread safe. `events`, `clock`
+// and `metrics` must outlive this object.
 #pragma once
 
 #include <functional>
@@ -39,12 +41,13 @@ class ConfigReload {
   ConfigReload(const ConfigReload&) = delete;
   ConfigReload& operator=(const ConfigReload&) = delete;
 
-  // Reads the file every second: a mounted ConfigMap changes by a rename, which not every file
-  // watch notices.
+  // Starts a thread that reads the file every second. It polls because the kubelet updates a
+  // mounted ConfigMap with a rename, which some file watches miss.
   void start();
   void stop();
-  // Reads the file now. Returns true if it has changed, or was refused a while ago: a file that it
-  // names, such as a certificate, may have appeared since.
+  // Reads the file now, and returns true if it attempted a reload. That happens if the file has
+  // changed, or if it was rejected a while ago. A rejected file is retried because a file that it
+  // refers to, such as a certificate, may have appeared since.
   bool look();
   // Reloads the file and the files that it names, even if they have not changed.
   void readAgain();

@@ -27,7 +27,8 @@ constexpr base::Duration kVersionTimeout = std::chrono::seconds(5);
 // wait is needed because an API server that has just started briefly refuses even public paths.
 constexpr base::Duration kFirstAnswer = std::chrono::seconds(30);
 
-// Returns a polling period short enough that a server of the old version is rarely missed.
+// Returns the polling period. It is short compared to `delay`, so that an API server that still
+// runs the old version is unlikely to be missed.
 base::Duration periodOf(base::Duration delay) { return std::min(kLongestPeriod, delay / 30); }
 
 std::string versionName(int minor) { return fmt::format("1.{}", minor); }

@@ -31,7 +31,8 @@ class EmulatedVersion {
     // A minor version, such as 36 for 1.36. If it is absent, the scheduler follows the API server.
     std::optional<int> pinned;
     config::FeatureGates gates;
-    // The scheduler switches to a new version only after all answers have had it for this long.
+    // The scheduler switches to a new version only after all responses have reported that version
+    // for this long.
     base::Duration delay = std::chrono::minutes(5);
   };
   // Called with the features that apply from now on. The first call also signals that the version
@@ -46,15 +47,16 @@ class EmulatedVersion {
   EmulatedVersion(const EmulatedVersion&) = delete;
   EmulatedVersion& operator=(const EmulatedVersion&) = delete;
 
-  // If the version is pinned, it is applied within this call. Else a thread asks the API server.
+  // If the version is pinned, this call applies it. Otherwise it starts a thread that polls the API
+  // server's version.
   void start();
   void stop();
-  // Asks the API server now.
+  // Requests the API server's version once.
   void look(const std::stop_token& stop);
 
   [[nodiscard]] kubeapi::SchedulerFeatures features() const;
   [[nodiscard]] std::string name() const;  // For example "1.37".
-  // Describes the metric kubernetes_feature_enabled, which matches that of kube-scheduler.
+  // Describes the metric kubernetes_feature_enabled, which kube-scheduler also exports.
   static base::MetricFamily gateFamily();
   [[nodiscard]] serving::SeriesFamily gates() const;
 

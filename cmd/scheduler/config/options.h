@@ -1,5 +1,5 @@
-// Options: the parsed command line. Flags win over the configuration file
-// (docs/reference/flags.md); a flag that was not typed is absent here. Value type.
+// The command-line options of stowage-scheduler. Flags take precedence over the configuration file
+// (docs/reference/flags.md). An optional field is unset if its flag was not given.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +18,8 @@ struct Options : program::CommonOptions {
   std::string config_file;
   std::optional<std::string> scheduler_name;
   config::FeatureGates feature_gates;
-  // The minor version of kube-scheduler to emulate, such as 37 for 1.37. It defaults to that of the
-  // API server.
+  // The minor version of kube-scheduler to emulate, such as 37 for 1.37. It defaults to the API
+  // server's version.
   std::optional<int> emulated_minor;
   base::Duration emulated_version_delay = std::chrono::minutes(5);
   bool verify_caches = false;

@@ -5,7 +5,8 @@
 //   1.36 36 36 37 36 37 37 36 37 37 37 37 ... 37   follow 1.37
 //                             └── only 1.37 ──┘
 //
-// The scheduler must then switch only once, and not with each answer. This file does no I/O.
+// The scheduler must switch only once, and not back and forth with each response. This file does no
+// I/O.
 #pragma once
 
 #include <optional>
@@ -35,18 +36,19 @@ base::Result<ServerVersion> readServerVersion(std::string_view json);
 // VersionChoice decides which of the reported versions to follow. Not thread safe.
 class VersionChoice {
  public:
-  // A new version is followed only after all answers have had it for the duration `patience`.
+  // The scheduler switches to a new version only after all responses have reported that version for
+  // the duration `patience`.
   explicit VersionChoice(base::Duration patience) : patience_(patience) {}
 
-  // Records a server's answer. Returns true if the scheduler should switch to this version, as it
-  // does for the first answer.
+  // Records the version in one response. Returns true if the scheduler should now switch to that
+  // version, which is always the case for the first response.
   bool answered(ServerMinors minors, base::SteadyTime now);
   [[nodiscard]] std::optional<ServerMinors> followed() const { return followed_; }
 
  private:
   const base::Duration patience_;
   std::optional<ServerMinors> followed_;
-  // The candidate for the next version, if all recent answers had it.
+  // The new version that all responses since next_since_ have reported, if there is one.
   std::optional<ServerMinors> next_;
   base::SteadyTime next_since_;
   base::SteadyTime last_answer_;

@@ -1,5 +1,5 @@
-// Turns the options and files into validated Settings, or into an error that says what to do. Reads
-// files; starts nothing.
+// Turns the options and configuration files into validated Settings, or into an error that tells
+// the user what to fix. It only reads files, and starts no threads or connections.
 #pragma once
 
 #include <string>

@@ -58,8 +58,9 @@ std::string allowingReview(const EvictionRequest& request, std::string_view warn
   });
 }
 
-// Evictors retry only after the code 429. With retryAfterSeconds, client-go would retry inside the
-// call, and block one of the evictor's workers.
+// Denies the eviction with 429, because clients retry an eviction only after that code.
+// retryAfterSeconds is omitted: client-go would then retry inside the call, which blocks one of the
+// evicting controller's workers.
 std::string refusingReview(const EvictionRequest& request, std::string_view message) {
   return reviewJson(request, false, [&](kubeapi::JsonOut& out) {
     out.present("status", [&] {

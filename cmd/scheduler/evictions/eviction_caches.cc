@@ -41,8 +41,8 @@ bool usesTemplateHash(const kubeapi::LabelSelector& selector) {
   });
 }
 
-// Indexes only the selectors that use pod-template-hash, because only those can distinguish a
-// released pod from the other pods of its ReplicaSet.
+// Indexes only the selectors that use pod-template-hash. Stowage releases a pod from its ReplicaSet
+// by removing that label, so only these selectors treat a released pod differently.
 IndexKeys keysIfSelectsByHash(bool selects) {
   return selects ? IndexKeys{snapshot::kTemplateHash} : IndexKeys();
 }
@@ -161,7 +161,8 @@ bool EvictionCaches::hasKarpenterNodes() const {
   return !nodes_.byIndex(kEvictionIndex, kKarpenterPrefix).empty();
 }
 
-// A list is as consistent as a get, and needs no permission beyond those of the watch.
+// Reads the node with a list request, which is as consistent as a get and needs only the
+// permissions that the informer already has.
 kubeapi::NodePtr EvictionCaches::readNode(const base::Symbol& name) {
   const k8sclient::CallOptions options{.timeout = drains::kNodeReadTimeout,
                                        .query = {{"fieldSelector", "metadata.name=" + name.str()}},

@@ -1,6 +1,6 @@
-// EvictionCaches implements the port of the eviction webhook. It reads indexes of the
-// informers' caches, so an answer neither waits for the scheduling thread nor depends on the size
-// of the cluster. Thread safe. Its arguments outlive it.
+// EvictionCaches gives the eviction webhook access to the cluster's objects. It uses indexes on the
+// informers' caches, so a lookup neither waits for the scheduling thread nor gets slower in a
+// larger cluster. It is thread safe. The constructor's arguments must outlive it.
 #pragma once
 
 #include <string>
@@ -15,13 +15,13 @@ namespace stowage::scheduler_cmd {
 
 class EvictionCaches final : public drains::WebhookCluster {
  public:
-  // Starts the informers that a standby does not otherwise run. Call it before the rebalancer
-  // starts.
+  // Starts the informers that a standby replica would not otherwise run. Construct this object
+  // before the rebalancer starts.
   EvictionCaches(k8sclient::ApiClient& api, Watches& watches, ControllerWatches& controllers,
                  const NodeClaimWatch& node_claims);
 
-  // Fails with kUnavailable until the first lists have arrived, and with kForbidden if one is
-  // refused.
+  // Fails with kUnavailable until the initial lists have arrived, and with kForbidden if the API
+  // server denies one of them.
   [[nodiscard]] base::Status status() const;
   [[nodiscard]] bool hasKarpenterNodes() const;
   void addPodHandler(k8sclient::CacheHandler<kubeapi::Pod>& handler) { pods_.addHandler(handler); }

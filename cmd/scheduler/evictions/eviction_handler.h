@@ -1,5 +1,6 @@
-// EvictionHandler answers the requests of the eviction webhook by the rules of
-// drains/eviction_holds.h, and reports its answers. Thread safe. Its arguments outlive it.
+// EvictionHandler answers the eviction webhook's requests according to the rules in
+// drains/eviction_holds.h, and reports the results in metrics and events. It is thread safe. The
+// constructor's arguments must outlive it.
 #pragma once
 
 #include <array>
@@ -20,8 +21,9 @@ struct EvictionMetrics {
   base::Histogram& duration;
 };
 
-// Takes the metrics of the webhook's server. It counts dropped connections as errors, because they
-// can allow an eviction. It discards the rest, because stowage_serving_* describes the other port.
+// DroppedCalls is the metric sink of the webhook's HTTPS server. It counts dropped connections as
+// webhook errors, because the API server may then allow the eviction. It discards all other
+// metrics, because stowage_serving_* describes only the scheduler's main HTTPS port.
 class DroppedCalls final : public base::MetricSink {
  public:
   explicit DroppedCalls(base::MetricSink& metrics);
@@ -49,8 +51,9 @@ class EvictionHandler {
       : caches_(caches), reviewer_(reviewer), clock_(clock), metrics_(metrics) {}
 
   serving::HttpReply answer(std::string_view body, const config::SchedulerConfig& config);
-  // The API server does not repeat a lost call, so the chart registers the webhook twice. The
-  // second call gets the same decision, but is not reported, and does not answer the self-test.
+  // Handles the webhook's second registration. The chart registers the webhook twice, because the
+  // API server does not retry a failed call. This call makes the same decision as answer(), but
+  // does not report it and does not respond to the self-test.
   serving::HttpReply answerBackup(std::string_view body, const config::SchedulerConfig& config);
 
  private:

@@ -32,8 +32,9 @@ serving::ServingOptions webhookServingOptions(const Options& options) {
   serving.limits.puts = false;
   // An AdmissionReview has about one KiB, plus the names of the user's groups.
   serving.limits.post_bytes = std::size_t{256} * 1024;
-  // A drain evicts all pods of a node at once, and a dropped request is an allowed eviction.
-  // Each eviction makes two calls. Both limits together stay below the usual 1024 open files.
+  // The limits are high, because a drain evicts all pods of a node at once, each eviction makes two
+  // calls, and the API server allows an eviction if the calls are dropped. The sum of both limits
+  // stays below the usual limit of 1024 open files.
   serving.limits.waiting_requests = serving.limits.open_connections = 448;
   serving.limits.request_time = serving.limits.answer_time = std::chrono::seconds(5);
   return serving;
@@ -62,8 +63,9 @@ EvictionWebhook::EvictionWebhook(const Options& options, Dependencies dependenci
     return handler_.answerBackup(call.body, *deps_.config());
   });
   caches_.addPodHandler(*this);
-  // A replica without its caches would allow every eviction, so the Service must wait for them. A
-  // missing permission affects all replicas alike, and the self-test reports it.
+  // The replica is not ready until its caches have synced, because it would allow every eviction. A
+  // missing permission does not make it unready: that affects all replicas alike, and the self-test
+  // reports it.
   deps_.health.add("eviction-webhook-sync", serving::HealthGroup::kReadyz, [this] {
     const base::Status status = caches_.status();
     return status.code() == base::Code::kForbidden ? base::Status() : status;
@@ -87,7 +89,8 @@ void EvictionWebhook::onUpdate(const kubeapi::PodPtr& before, const kubeapi::Pod
     reviewer_.observe(before, *after, *deps_.config(), deps_.leads);
 }
 
-// cert-manager may issue the certificate only after the scheduler has started.
+// Starts the server unless it is already listening. This is retried, because cert-manager may issue
+// the certificate only after the scheduler has started.
 void EvictionWebhook::keepServing() {
   if (server_.port() == 0) {
     const base::Status started = server_.start();

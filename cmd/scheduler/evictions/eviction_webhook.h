@@ -1,6 +1,9 @@
-// EvictionWebhook runs the validating webhook on pods/eviction: its HTTPS server and its recorder
-// on every replica, and its self-test on the leader. None of their failures stops scheduling.
-// Thread safe. All that it refers to outlives it, and the watches stop before it is destroyed.
+// EvictionWebhook runs the validating webhook for pods/eviction. Every replica runs the HTTPS
+// server and the thread that records delayed evictions on their pods. Only the leader runs the
+// self-test. A failure in any of these does not stop scheduling.
+//
+// It is thread safe. Its dependencies must outlive it, and the watches must be stopped before it is
+// destroyed.
 #pragma once
 
 #include <atomic>
@@ -35,7 +38,7 @@ class EvictionWebhook final : private k8sclient::CacheHandler<kubeapi::Pod> {
     std::atomic<bool>& works;
   };
 
-  // Dashboards expect the metrics even if the webhook is off.
+  // Registers the webhook's metrics, which dashboards expect even if the webhook is off.
   static void announceMetrics(base::MetricSink& metrics);
 
   // Starts the threads.

@@ -8,7 +8,8 @@ namespace {
 k8sclient::InformerOptions<kubeapi::NodeClaim> nodeClaimOptions(DegradedFeatures& degraded) {
   k8sclient::InformerOptions<kubeapi::NodeClaim> options;
   options.reflector.type = {"karpenter.sh", "v1", "nodeclaims"};
-  // Labels can outlive Karpenter, so nothing is degraded if the resource does not exist.
+  // Report only a missing permission, and not a missing resource. Nodes can keep Karpenter's labels
+  // after Karpenter was uninstalled.
   options.reflector.on_refusal = [&degraded](const std::string& why) {
     degraded.resourceRefused(kNodeClaims, why.find("forbidden") == std::string::npos ? "" : why);
   };

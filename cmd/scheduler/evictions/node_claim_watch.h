@@ -1,7 +1,7 @@
-// NodeClaimWatch is the informer for Karpenter's NodeClaims. Without its data, the webhook just
-// holds evictions for the usual, shorter time, so neither the webhook nor readiness waits for it.
-// One thread calls start(), and any thread may call list(). The constructor's arguments must
-// outlive it.
+// NodeClaimWatch is the informer for Karpenter's NodeClaims. Neither the eviction webhook nor
+// readiness waits for it to sync, because without NodeClaims the webhook only falls back to its
+// shorter default limit for delaying an eviction. Call start() from one thread. list() is thread
+// safe. The constructor's arguments must outlive this object.
 #pragma once
 
 #include <vector>
@@ -16,7 +16,8 @@ class NodeClaimWatch {
  public:
   NodeClaimWatch(k8sclient::ApiClient& api, base::Clock& clock, DegradedFeatures& degraded);
 
-  // Call this once the cluster has a node of Karpenter. Other clusters do not serve the resource.
+  // Call this once the cluster has a node that Karpenter manages. Clusters without Karpenter do not
+  // serve NodeClaims.
   void start();
   [[nodiscard]] bool hasStarted() const { return has_started_; }
   void stop() { informer_.stop(); }

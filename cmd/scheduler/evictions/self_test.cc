@@ -14,9 +14,9 @@ constexpr base::Duration kSelfTestInterval = std::chrono::seconds(30);
 constexpr base::Duration kSelfTestRetry = std::chrono::seconds(3);
 // A single test can fail while a replica restarts.
 constexpr int kFailuresToReport = 3;
-// If the API server reaches only one of two replicas, half of the requests pass. But a drain
-// repeats its eviction, and the first one that misses the webhook evicts the pod. So after a
-// failure, this many requests in a row must pass.
+// After a failure, this many requests in a row must pass. If the API server reaches only one of two
+// replicas, half of the requests still pass. That does not protect a pod, because a drain retries
+// its eviction until one attempt misses the webhook.
 constexpr int kProbesAfterFailure = 12;
 
 // Returns "" if the webhook works, and nullopt if the API server itself did not answer.

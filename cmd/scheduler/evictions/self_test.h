@@ -17,8 +17,8 @@ class WebhookSelfTest {
   explicit WebhookSelfTest(k8sclient::ApiClient& api) : api_(api) {}
 
   // Tests one of the namespaces, and returns the time until the next test. The namespaces are
-  // tested in rotation, because a cloud or an administrator may have narrowed the webhook's
-  // selector.
+  // tested in rotation, because a cloud provider or an administrator may have narrowed the
+  // webhook's namespace selector.
   base::Duration run(std::span<const std::string> namespaces, const std::stop_token& stop);
   // Returns "" unless several tests have failed.
   [[nodiscard]] const std::string& problem() const { return problem_; }
@@ -26,7 +26,7 @@ class WebhookSelfTest {
  private:
   k8sclient::ApiClient& api_;
   std::size_t next_namespace_ = 0;
-  int failures_ = 0;  // Since the webhook last counted as working.
+  int failures_ = 0;  // The number of failed tests since the last successful one.
   std::string problem_;
 };
 

@@ -72,7 +72,8 @@ bool ExtenderBinder::bind(const BindRequest& request) {
   if (!request.extender) return binder_.bind(request);
   using Submitted = k8sclient::CallDispatcher::Submitted;
   const std::shared_ptr<ExtenderClient>& client = clients_.at(*request.extender);
-  // As with our own binds: no PodScheduled=False may be written after the pod is bound.
+  // Cancel any queued status patch, so that PodScheduled=False is not written after the pod is
+  // bound. Bindings without an extender give the same guarantee.
   writes_.cancel(request.pod.uid, k8sclient::kStatusPatchCall);
   return own_.submit(std::make_unique<ExtenderBind>(request, client, binder_, done_)) ==
          Submitted::kQueued;

@@ -14,8 +14,8 @@ inline constexpr const char* kExtenderBindCall = "extender_binding";
 
 class ExtenderBinder final : public scheduling::Binder {
  public:
-  // `done` is the same callback as that of `binder`, and `writes` is the dispatcher of `binder`.
-  // `own` sends the calls to extenders.
+  // `done` and `writes` must be the callback and the dispatcher that `binder` uses. `own` is a
+  // separate dispatcher for the calls to extenders.
   ExtenderBinder(ApiBinder& binder, k8sclient::CallDispatcher& writes,
                  k8sclient::CallDispatcher& own, ExtenderClients clients, ApiBinder::Done done)
       : binder_(binder),
@@ -26,8 +26,8 @@ class ExtenderBinder final : public scheduling::Binder {
 
   bool bind(const scheduling::BindRequest& request) override;
   bool cancel(const scheduling::PodRef& pod) override;
-  // Replaces the list into which BindRequest::extender is an index. Call it from the thread that
-  // binds.
+  // Replaces the list of extenders that BindRequest::extender indexes. Call it from the scheduling
+  // thread.
   void setClients(ExtenderClients clients) { clients_ = std::move(clients); }
 
  private:

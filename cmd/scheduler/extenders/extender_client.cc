@@ -13,8 +13,8 @@
 namespace stowage::scheduler_cmd {
 namespace {
 
-// An extender without a cache returns whole nodes, others only names. The limits bound the memory
-// that the answer of a broken extender can use.
+// These limits bound the memory that a broken extender's response can use. A nodeCacheCapable
+// extender returns only node names, while other extenders return whole Node objects.
 constexpr std::size_t kLargestAnswer = std::size_t{64} << 20;
 constexpr std::size_t kLargestOfNames = std::size_t{16} << 20;
 

@@ -1,7 +1,8 @@
-// ExtenderClient: POSTs to one HTTP extender. Credentials of the cluster never go there.
-// Thread safety: post() from any thread; it blocks. Ownership: owns its connections; clock and
-// metrics outlive it.
-// Source of texts and TLS rules: kube-scheduler extender.go (send, makeTransport), v1.36.3.
+// ExtenderClient sends POST requests to one HTTP extender. It never sends the cluster's
+// credentials. post() blocks and is thread safe. `clock` and `metrics` must outlive this object.
+//
+// The error messages and TLS rules follow kube-scheduler v1.36.3: extender.go (send,
+// makeTransport).
 #pragma once
 
 #include <memory>
@@ -32,8 +33,8 @@ class ExtenderClient {
     std::string message;
     bool unanswered = false;  // No response came, but the request may have reached the extender.
   };
-  // Returns the body of a response with status 200. It may have at most 64 MiB, or 16 MiB if the
-  // extender caches the nodes.
+  // Returns the response body if the status is 200. The body is limited to 64 MiB, or to 16 MiB if
+  // the extender is nodeCacheCapable.
   tl::expected<std::string, Failure> post(std::string_view verb, std::string body,
                                           const std::stop_token& stop);
 

@@ -128,8 +128,8 @@ bool ExtenderConversation::take(ExtenderClient& client,
   if (kept) {
     for (const std::string& name : *kept) {
       if (!asked.contains(Symbol(name))) {
-        // Ignore an unknown node object. kube-scheduler would use it, because it checks only lists
-        // of names.
+        // Ignore a Node object that was not in the request. kube-scheduler would use such a node,
+        // because it validates only responses that list node names.
         if (!by_name) continue;
         return skips(client, client.config().filter_verb,
                      fmt::format("extender \"{}\" claims a filtered node \"{}\" which is not found "

@@ -1,8 +1,9 @@
 // ExtenderConversation calls the extenders for one request of the scheduler, and combines their
-// answers. Blocks; one thread.
-// Source of the semantics and texts: kube-scheduler extender.go, schedule_one.go
-// (findNodesThatPassExtenders, prioritizeNodes), framework/preemption/preemption.go
-// (callExtenders), v1.36.3.
+// answers. It blocks, and is not thread safe.
+//
+// The behavior and the error messages follow kube-scheduler v1.36.3: extender.go, schedule_one.go
+// (findNodesThatPassExtenders, prioritizeNodes) and framework/preemption/preemption.go
+// (callExtenders).
 #pragma once
 
 #include <memory>
@@ -24,7 +25,7 @@ using ExtenderClients = std::vector<std::shared_ptr<ExtenderClient>>;
 
 class ExtenderConversation {
  public:
-  // `clients` must be in the order to which the question's extender indexes refer.
+  // The extender indexes in `question` refer to positions in `clients`.
   ExtenderConversation(const scheduling::ExtenderQuestion& question, const ExtenderClients& clients,
                        k8sclient::ApiClient& api, const std::stop_token& stop)
       : question_(question), clients_(clients), api_(api), stop_(stop) {}
@@ -47,8 +48,8 @@ class ExtenderConversation {
   base::Status findVictims(ExtenderClient& client, const kubeapi::ExtenderMetaVictims& victims);
   base::Result<std::string> nodesBody(ExtenderClient& client);
   base::Result<std::string> victimsBody(ExtenderClient& client);
-  // Handles the failure of an extender. Returns true if it may be skipped; otherwise the error
-  // becomes the answer.
+  // Handles the failure of an extender. Returns true if the extender is ignorable. Otherwise it
+  // stores the error in the answer and returns false.
   bool skips(ExtenderClient& client, std::string_view verb, const std::string& error);
 
   const scheduling::ExtenderQuestion& question_;

@@ -66,8 +66,8 @@ bool ExtenderConversation::narrow(ExtenderClient& client) {
   return takeVictims(client, std::move(*nodes));
 }
 
-// An extender may choose other pods of the node than we did. The error text differs from
-// kube-scheduler's, which prints a pointer.
+// Looks up the victims that the extender has chosen beyond the scheduler's own choice on that node.
+// The error message differs from kube-scheduler's message, which prints a pointer.
 base::Status ExtenderConversation::findVictims(ExtenderClient& client,
                                                const kubeapi::ExtenderMetaVictims& victims) {
   std::unordered_set<std::string> ours;
@@ -98,8 +98,8 @@ base::Status ExtenderConversation::findVictims(ExtenderClient& client,
 bool ExtenderConversation::takeVictims(ExtenderClient& client,
                                        std::vector<kubeapi::ExtenderMetaVictims> nodes) {
   std::unordered_set<Symbol> asked;
-  // A node that was sent without victims may come back without any, because a later extender may
-  // add some.
+  // An extender may return a node without victims if the request had no victims for that node
+  // either, because a later extender may add some.
   std::unordered_set<Symbol> without_victims;
   for (const VictimsArgs& candidate : candidates_) {
     asked.insert(candidate.node);

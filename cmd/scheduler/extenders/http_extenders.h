@@ -20,8 +20,8 @@
 
 namespace stowage::scheduler_cmd {
 
-// Clients of all extenders, in the order in which they are asked. An error names the extender whose
-// files cannot be read.
+// Creates a client for each extender, in the order in which the extenders are called. If an
+// extender's files cannot be read, the error names that extender.
 base::Result<ExtenderClients> openExtenders(const config::SchedulerConfig& config,
                                             base::Clock& clock, base::MetricSink& metrics);
 

@@ -1,5 +1,5 @@
-// askLoop(): runs a function on the scheduling thread, between two decisions, and waits for its
-// result. From any other thread.
+// askLoop() runs a function on the scheduling thread, between two scheduling decisions, and waits
+// for its result. It may be called from any other thread.
 #pragma once
 
 #include <exception>

@@ -1,4 +1,5 @@
-// Debug pages: the state of the scheduler as JSON, for clients with the permission to get them:
+// The debug pages show the scheduler's state as JSON to clients that are authorized for their
+// paths:
 //
 //   /debug/queue?namespace=NS&pod=NAME&limit=N      waiting pods, and what they wait for
 //   /debug/cache?node=NAME&limit=N&verify=true      nodes, allocatable and requested resources

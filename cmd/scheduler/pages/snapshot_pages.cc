@@ -51,8 +51,8 @@ std::optional<snapshot::Snapshot> SnapshotPages::takeSnapshot(bool replay) {
     return scheduler.state();
   });
   if (!state) return std::nullopt;
-  // The informers are read after the scheduler's state: a pod that is deleted in between must not
-  // come back from the informer.
+  // Read the informers after the scheduler's state. In the opposite order, a pod that is deleted
+  // between the two reads would reappear from the older informer data.
   snapshot::Snapshot snapshot = input::snapshotOf(std::move(*state), sources_.objects());
   snapshot.taken = clock_.wallNow();
   snapshot.input.source = "the scheduler";

@@ -1,15 +1,16 @@
-// SnapshotPages: the pages that work on a copy of the whole cluster.
+// SnapshotPages serves the pages that need a copy of the whole cluster's state:
 //
 //   /debug/snapshot                       the copy, for `kubectl stowage simulate --from`
 //   /explain?namespace=NS&pod=NAME        why the pod is pending or on its node, as JSON
 //
-// /explain is meant for tenants. They need permission for the path and for getting the pod, and the
-// answer names only nodes and pods that they may list. It is computed from the copy, on the
-// request's thread. To protect the scheduler's CPU and memory, only one copy exists at a time, and
-// after each answer /explain returns 429 for three times as long as that answer took.
+// /explain is meant for tenants. A user needs permission for the path and permission to get the
+// pod, and the response names only nodes and pods that the user may list. The response is computed
+// from the copy, on the request's thread. To limit the scheduler's CPU and memory usage, only one
+// copy exists at a time. After each response, /explain also returns 429 for three times as long as
+// that response took to compute.
 //
-// Thread safety: handlers are called on serving threads. Ownership: loop, reviewer and clock
-// outlive the pages, and the pages outlive their server.
+// The handlers are called on the server's threads. `loop`, `reviewer` and `clock` must outlive this
+// object, and this object must outlive the server.
 #pragma once
 
 #include <functional>

@@ -16,7 +16,8 @@ using snapshot::ControllerKind;
 constexpr auto kDeploymentWatch = static_cast<std::size_t>(ControllerKind::kDeployment);
 constexpr auto kReplicaSetWatch = static_cast<std::size_t>(ControllerKind::kReplicaSet);
 
-// StatefulSets and Jobs show whether a surge pod uses quota that they need.
+// Returns whether startFirst needs this kind. It reads StatefulSets and Jobs to detect that a
+// temporary surge pod uses ResourceQuota that they need.
 bool isForReleases(ControllerKind kind) {
   return kind == ControllerKind::kDeployment || kind == ControllerKind::kReplicaSet ||
          kind == ControllerKind::kStatefulSet || kind == ControllerKind::kJob;
@@ -107,7 +108,8 @@ void ControllerWatches::addSelectors(snapshot::Snapshot& snapshot) {
       [&](kubeapi::PodDisruptionBudgetPtr budget) { snapshot.objects.put(std::move(budget)); });
   add(policies_, {"networking.k8s.io", "v1", "networkpolicies"},
       [&](kubeapi::NetworkPolicyPtr policy) { snapshot.network_policies.put(std::move(policy)); });
-  // Without this permission, a surge still ends as soon as the replica count rises.
+  // Access to HorizontalPodAutoscalers is optional. Without it, a surge still ends as soon as the
+  // Deployment's replica count rises.
   read(
       autoscalers_, {"autoscaling", "v2", "horizontalpodautoscalers"},
       [&](kubeapi::HorizontalPodAutoscalerPtr each) { snapshot.autoscalers.put(std::move(each)); });

@@ -1,7 +1,9 @@
-// ControllerWatches: the informers of Deployments, Jobs and the other controllers of pods, and of
-// what selects a pod that may be released. They start on first use, so only a leader that needs
-// them pays for them, unless the eviction webhook shares them. Belongs to one thread. Ownership:
-// api and clock outlive it.
+// ControllerWatches runs the informers for Deployments, Jobs and other workload controllers. It
+// also watches the objects that select pods, such as Services, because startFirst changes a pod's
+// labels to release it from its ReplicaSet. The informers start on first use, so they run only on a
+// leader that needs them, unless the eviction webhook shares them.
+//
+// Use it from one thread. `api` and `clock` must outlive it.
 #pragma once
 
 #include <array>
@@ -27,11 +29,11 @@ class ControllerWatches {
   ControllerWatches(const ControllerWatches&) = delete;
   ControllerWatches& operator=(const ControllerWatches&) = delete;
 
-  // Stops the informers that are not wanted. The controllers that startFirst needs are read for
-  // every snapshot.
+  // Stops the informers that are not wanted. addTo() always reads the controllers that startFirst
+  // needs, regardless of `wanted`.
   void want(Wanted wanted);
-  // Adds the informers' current objects. Fails until each informer has its first list or was
-  // refused.
+  // Adds the informers' current objects to the snapshot. Fails until each informer has either
+  // synced or been denied access.
   base::Status addTo(snapshot::Snapshot& snapshot);
 
   struct SharedCaches {
@@ -42,11 +44,11 @@ class ControllerWatches {
     k8sclient::ObjectCache<kubeapi::NetworkPolicy>& policies;
     k8sclient::ObjectCache<kubeapi::HorizontalPodAutoscaler>& autoscalers;
   };
-  // Starts the informers that startFirst needs, and keeps them whatever want() says. From then on,
-  // any thread may read their caches and call sharedStatus().
+  // Starts the informers that startFirst needs, and keeps them running regardless of want(). From
+  // then on, any thread may read their caches and call sharedStatus().
   SharedCaches share();
-  // Fails with kUnavailable until the first lists have arrived, and with kForbidden if one is
-  // refused.
+  // Fails with kUnavailable until the initial lists have arrived, and with kForbidden if the API
+  // server denies one of them.
   [[nodiscard]] base::Status sharedStatus() const;
 
  private:

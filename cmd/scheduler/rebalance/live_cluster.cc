@@ -53,16 +53,17 @@ EvictionResult evictionResult(const k8sclient::ApiResult<std::string>& answer, b
   if (!dry_run && error.message.find("admission webhook") != std::string::npos &&
       error.message.find("denied the request") != std::string::npos)
     return {kDeferred, error.message};
-  // If the timeouts persist, the node gets a backoff, so that one slow webhook does not hold up all
-  // other nodes.
+  // Treat a timed-out dry run as "try later". If the timeouts persist, the rebalancer backs off
+  // from that node, so that one slow webhook does not block the work on all other nodes.
   if (dry_run && error.http_status == 504)
     return {kTryLater, "it timed out, perhaps in an admission webhook"};
-  // In a dry run, a 500 is a refusal, which a pod with two budgets gets. A 502 or 503 comes from a
-  // proxy during an outage.
+  // For a dry run, a 500 is a definite refusal: the API server returns it for a pod with two
+  // PodDisruptionBudgets. A 502 or 503 comes from a proxy during an outage, so the outcome is
+  // unknown.
   if (error.http_status == 0 || error.http_status == 401 ||
       error.http_status >= (dry_run ? 502 : 500))
     return {kUnknown, error.message};
-  // After 404 and 409, the informers will show that the pod is gone.
+  // A 404 or 409 is not a refusal, because the informers will soon show that the pod is gone.
   const bool passes =
       error.http_status == 429 || error.http_status == 404 || error.http_status == 409;
   return {passes ? kTryLater : kRefused, error.message};
@@ -139,7 +140,8 @@ base::Result<std::vector<kubeapi::PodPtr>> LiveCluster::succeededPods() {
   return pods;
 }
 
-// Uses a list, which is as consistent as a get, and needs no permission beyond those of the watch.
+// Reads the object with a list request, which is as consistent as a get and needs only the
+// permissions that the informer already has.
 base::Result<std::string> LiveCluster::versionOf(const rebalancing::ObjectName& object) {
   const snapshot::ControllerResource* kind = object.controller;
   const k8sclient::ResourceType type =
@@ -220,7 +222,8 @@ base::Result<rebalancing::StoredHistory> LiveCluster::patchHistory(k8sclient::Pa
         resourceVersionIn(*answer)};
   }
   const k8sclient::ApiError& error = answer.error();
-  // An apply gets a 404 if the namespace is missing. A 400 or 422 comes from an admission policy.
+  // A server-side apply returns 404 if the namespace is missing. A 400 or 422 comes from an
+  // admission policy.
   const bool is_gone = error.http_status == 404 && type != k8sclient::PatchType::kApply;
   const bool refused = !is_gone && (error.http_status == 400 || error.http_status == 403 ||
                                     error.http_status == 404 || error.http_status == 422);
@@ -231,8 +234,8 @@ base::Result<rebalancing::StoredHistory> LiveCluster::patchHistory(k8sclient::Pa
       "ConfigMap " + access_.history_namespace + "/" + access_.history_name + ": " + error.message);
 }
 
-// An apply without data creates the ConfigMap if it is missing, and otherwise changes nothing. RBAC
-// can limit an apply to one name, but not a POST.
+// A server-side apply without data creates the ConfigMap if it is missing, and otherwise just
+// returns it. Unlike a POST, an apply can be restricted to one resource name by RBAC.
 base::Result<rebalancing::StoredHistory> LiveCluster::loadHistory() {
   std::string body;
   kubeapi::JsonOut out(body);

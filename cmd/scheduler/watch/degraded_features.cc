@@ -15,7 +15,8 @@ std::string lostWithoutWorkloads(const std::string& resource) {
          "it";
 }
 
-// The name of the feature in metrics and health checks, and what is lost without the resource.
+// Returns the feature's name for metrics and health checks, and a description of what does not work
+// without the resource.
 std::pair<std::string, std::string> featureOf(scheduling::NeededFor needed_for,
                                               const std::string& resource) {
   using enum scheduling::NeededFor;

@@ -40,7 +40,8 @@ class DegradedFeatures {
   struct Feature {
     std::string name;
     std::string lost;  // Describes what does not work without the resource.
-    // What the scheduler does with the resource, in the two forms that messages need.
+    // The verb for error messages, as in "cannot read", and its participle, as in "can be read
+    // again".
     const char* verb = "read";
     const char* participle = "read";
     // Events with the same reason and action are merged, and keep only the first text.

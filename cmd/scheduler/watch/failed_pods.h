@@ -1,7 +1,7 @@
 // FailedPods reports a failed pod as deleted, with its final state. The pod no longer uses
-// resources, but its failure may reveal a faulty node. A field selector would not do, because the
-// API server would then send the deletion with the state from before the failure. It is as thread
-// safe as any ReflectorSink, and `next` must outlive it.
+// resources, but its failure may reveal a faulty node. A field selector cannot replace this filter,
+// because the API server would then send the deletion with the pod's state from before the failure.
+// It is as thread safe as any ReflectorSink, and `next` must outlive it.
 #pragma once
 
 #include <algorithm>

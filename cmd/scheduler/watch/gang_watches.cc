@@ -10,8 +10,8 @@ namespace {
 
 constexpr base::Duration kPatienceWithQuotas = std::chrono::seconds(3);
 
-// These informers have no metrics: the main informer reports those of "pods", and a refusal is not
-// an error.
+// These informers report no metrics. The main pod informer already reports the metrics for "pods",
+// and a denied list is not an error here.
 template <typename T>
 auto quietInformer(k8sclient::InformerOptions<T> options, k8sclient::ApiClient& api,
                    base::Clock& clock, std::uint64_t seed) {

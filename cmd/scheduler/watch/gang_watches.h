@@ -19,11 +19,12 @@ class GangWatches {
 
   GangWatches(k8sclient::ApiClient& api, base::Clock& clock, std::uint64_t seed, const Push& push);
 
-  // Call these before the scheduler gets the object. The first call that needs the quotas waits a
-  // moment for their list, because the first gangs could otherwise exceed them.
+  // Call these before passing a pod or a PodGroup to the scheduler. The first call for a gang waits
+  // briefly for the list of ResourceQuotas, because the first gangs could otherwise exceed their
+  // quota.
   void onPod(const kubeapi::Pod& pod);
   void onPodGroup();
-  // Call this after the last object has been passed in.
+  // Call this after the last call to onPod() or onPodGroup().
   void stop();
 
   [[nodiscard]] const k8sclient::ObjectCache<kubeapi::Pod>& succeeded() const {

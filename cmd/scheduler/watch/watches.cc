@@ -33,8 +33,8 @@ k8sclient::ReflectorOptions reflectorOptions(const WatchedResource<T>& watched) 
   options.type = {watched.group, watched.version, watched.plural};
   options.salvages = true;
   if constexpr (kIsPod<T>) {
-    // Pods use the cheaper transport, because each causes at least two events: its creation and its
-    // binding.
+    // Pods use the transport with less overhead, because each pod causes at least two watch events:
+    // its creation and its binding.
     options.lane = k8sclient::CallOptions::Lane::kFast;
     // Succeeded pods hold no resources. Failed pods can reveal a faulty node (failed_pods.h).
     options.field_selector = "status.phase!=Succeeded";
@@ -69,7 +69,8 @@ constexpr base::Duration kDiscoveryPeriod = std::chrono::seconds(10);
 constexpr int kPeriodsForScores = 30;
 constexpr const char* kAllocationOff = "the scheduler runs with --resource-claims=false";
 
-// Returns "" if the resource can be listed. Discovery comes first, since it needs no permission.
+// Returns why the resource cannot be listed, or "" if it can. It checks API discovery first,
+// because that needs no permission.
 std::string whyNotListable(k8sclient::ApiClient& api, const k8sclient::ResourceType& type,
                            const std::stop_token& stop, bool& served) {
   k8sclient::CallOptions options;
@@ -127,7 +128,8 @@ std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watch
       if (resource.settled) return;
       base::log().warn("a resource cannot be listed; the feature that needs it is off",
                        {{"resource", watched.plural}, {"error", error}});
-      // Without the claims or the taint rules, devices would look free.
+      // Report the error to the scheduler. Without the ResourceClaims or DeviceTaintRules, it would
+      // otherwise treat unavailable devices as free.
       if (resource.needed_for == NeededFor::kDevices) pushAccess<T>(resource, error);
       settle(resource);
     };
@@ -238,8 +240,8 @@ void Watches::stop() {
   gangs_->stop();  // Stop this last, because the threads above may start its informers.
 }
 
-// Each informer pushes its whole first list before it settles. So when the last one settles, all
-// first lists are in the inbox ahead of CachesSynced.
+// Marks the resource as no longer blocking the start of scheduling. An informer pushes its whole
+// initial list before it calls this, so all initial lists reach the inbox before CachesSynced.
 void Watches::settle(Resource& resource) {
   if (resource.settled.exchange(true)) return;
   if (waiting_for_.fetch_sub(1) == 1) push(scheduling::CachesSynced{});

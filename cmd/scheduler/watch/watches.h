@@ -1,14 +1,13 @@
-// Watches: an informer for every resource in kWatchedResources (watched_resources.h). Each change
-// is handed to the scheduling loop in watch order.
+// Watches runs an informer for every resource in kWatchedResources (watched_resources.h). It passes
+// each change to the scheduling loop, in the order of the watch events.
 //
-// Without pods, nodes and namespaces there is no scheduling. If the API server refuses another
-// resource (no permission, not served), the refusal is reported and scheduling goes on. The
-// informer of an optional resource starts once the resource can be listed, such as after its CRD
-// was installed. A second informer of pods, for the members of gangs that have succeeded, starts
-// with the first member that waits.
+// Scheduling requires pods, nodes and namespaces. If the API server forbids or does not serve any
+// other resource, that is reported and scheduling continues. The informer of an optional resource
+// starts once the resource can be listed, for example after its CRD was installed. A second pod
+// informer watches the succeeded pods of gangs, and starts when the first pod of a gang is seen.
 //
-// Thread safety: start(), stop() and watchWorkloads() from one owner; the rest from any thread.
-// Ownership: api, loop, clock and metrics outlive it.
+// Call start(), stop() and watchWorkloads() from one thread. The other methods are thread safe.
+// `api`, `loop`, `clock` and `metrics` must outlive this object.
 #pragma once
 
 #include <atomic>
@@ -53,7 +52,8 @@ class Watches {
   Watches(const Watches&) = delete;
   Watches& operator=(const Watches&) = delete;
 
-  // Without `allocates`, the scheduler reads devices only for scores, and refuses pods with claims.
+  // If `allocates` is false, the scheduler reads devices only for scoring, and does not schedule
+  // pods that have ResourceClaims.
   void start(bool allocates);
   void stop();
   // Starts watching Services and controllers, unless they are watched already. Call it after
@@ -106,7 +106,8 @@ class Watches {
   mutable base::Mutex mutex_;
   std::vector<Lister> listers_ GUARDED_BY(mutex_);
   std::vector<std::function<void(drains::DrainSummary&)>> summarizers_ GUARDED_BY(mutex_);
-  // The last evicted pod of each node. It may be gone before the next summary reads the caches.
+  // last_evicted_ keeps the last evicted pod of each node, because that pod may already be gone
+  // from the cache when drainSummary() is next called.
   mutable base::Mutex evicted_mutex_;
   std::map<base::Symbol, kubeapi::PodPtr> last_evicted_ GUARDED_BY(evicted_mutex_);
   std::unique_ptr<GangWatches> gangs_;
