@@ -53,7 +53,7 @@ trap 'exit 130' INT TERM HUP
 
 stowage() { within 180 "$verbs_bin" "$@" --kubeconfig "$dir/cp/admin.kubeconfig"; }
 
-# Runs a command and shows the members of group db until all of them are available at their revision.
+# Runs a command, and then shows the members of StatefulGroup db until all of them are available and up to date.
 timeline() {
   within 240 python3 "$root/demo/timeline.py" "$verbs_bin" status db -n shop -o json --kubeconfig "$dir/cp/admin.kubeconfig" -- "$@"
 }
@@ -197,7 +197,8 @@ start_stowage
 python3 "$root/demo/workload.py" deployments | k create -f - >/dev/null
 wait_bound
 k wait --for=jsonpath='{.status.disruptionsAllowed}'=1 poddisruptionbudget --all -n shop --timeout=120s >/dev/null
-# The planner leaves a Deployment alone during its rollout, so an earlier preview could differ from the plan that runs.
+# Wait for the rollouts. The rebalancer skips a Deployment during its rollout, so an earlier preview could differ from
+# the actual plan.
 k rollout status deployment -n shop --timeout=120s >/dev/null
 k get pods -A -o json >"$dir/left.json"
 

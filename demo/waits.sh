@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Helpers with which the demo waits. Each has a deadline, and reports what it was waiting for.
+# Functions that the demo uses for waiting. Each wait has a deadline, and a timeout reports what it was waiting for.
 
 pause() { read -rt 0.3 <> <(:) || true; }
 

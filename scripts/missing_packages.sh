@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Prints, on one line, which of the given Debian packages (NAME or NAME:ARCHITECTURE) are not installed. On a system
-# without apt, it prints none and only fails if a required program is missing. CMake checks the libraries there.
+# without apt, it prints no packages, but fails if a required program is missing. On such a system, CMake checks for the
+# libraries.
 set -euo pipefail
 
 # has_program PACKAGE: fails if the package provides a program that the build needs, and that program is missing.

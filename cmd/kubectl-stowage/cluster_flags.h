@@ -1,5 +1,5 @@
-// Chooses the flags that printed commands repeat, so that they act on the cluster that the user
-// asked about. The functions are pure.
+// Selects the connection flags to add to the commands that the plugin suggests, so that these
+// commands use the same cluster as the plugin. The functions are pure.
 #pragma once
 
 #include <vector>
@@ -12,7 +12,8 @@ namespace stowage::kubectl {
 // Tokens, passwords, client certificates and the credentials in URLs are left out.
 std::vector<shell::ClusterFlag> clusterFlagsOf(const Connection& connection);
 
-// Returns whether flags that Helm does not get replace parts of the kubeconfig's context.
+// Returns whether the user overrides the kubeconfig's context with a flag, such as --server, that
+// is not added to suggested Helm commands.
 bool overridesContext(const Connection& connection);
 
 }  // namespace stowage::kubectl

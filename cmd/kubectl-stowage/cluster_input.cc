@@ -61,7 +61,8 @@ base::Status listAll(k8sclient::ApiClient& api, const input::KnownKind& kind, co
   return {};
 }
 
-// Lists the succeeded pods of gangs, because they count towards the minimum of a pending gang.
+// Lists the succeeded pods of gangs (groups of pods that are scheduled together), because they
+// count towards the minimum size of a pending gang.
 base::Status listSucceededMembers(k8sclient::ApiClient& api, const input::KnownKind& kind,
                                   snapshot::ClusterObjects& objects) {
   std::set<std::string> namespaces;

@@ -19,18 +19,19 @@ class ClusterInput {
   // Adds --config, for verbs that place pods.
   void addConfigFlag(CLI::App& app);
   [[nodiscard]] bool hasConfig() const { return !config_.empty(); }
-  // It is valid after load(), and only if hasConfig().
+  // Returns the configuration from --config. Call it after load(), and only if hasConfig().
   [[nodiscard]] const config::SchedulerConfig& config() const { return loaded_; }
   [[nodiscard]] bool fromFiles() const { return !paths_.empty(); }
 
-  // load() then also reads the controllers of pods, and Cluster Autoscaler's status.
+  // Makes load() also read the controllers of pods, and Cluster Autoscaler's status.
   void wantControllers() { with_controllers_ = true; }
-  // load() then also reads the pods in phase Failed.
+  // Makes load() also read the pods in phase Failed.
   void wantFailedPods() { with_failed_pods_ = true; }
-  // load() then also reads the pods in the phases Succeeded and Failed.
+  // Makes load() also read the pods in the phases Succeeded and Failed.
   void wantFinishedPods() { with_succeeded_pods_ = with_failed_pods_ = true; }
 
-  // Adds the usage of a live cluster's pods. Returns why the snapshot has none, or an empty string.
+  // Adds the pods' resource usage from the metrics API to the snapshot, unless the input is files.
+  // Returns the reason if the snapshot has no usage afterwards, or else an empty string.
   std::string loadUsage(Session& session, snapshot::Snapshot& snapshot) const;
 
   // `session` is used only if no files were given. An error says what is missing or wrong.
@@ -47,12 +48,12 @@ class ClusterInput {
   bool with_succeeded_pods_ = false;
 };
 
-// Writes what the input lacks to standard error, a line each.
+// Writes one line to standard error for each missing part of the input.
 void noteMissingInput(const snapshot::Snapshot& snapshot);
 
-// Lists everything that scheduling and admission read. It fails without pods, nodes and namespaces.
-// If another resource is refused, it is listed in `own_namespace` only, and reported as missing
-// input.
+// Lists all objects that scheduling and admission need. Fails if pods, nodes or namespaces cannot
+// be listed. If the user may not list another resource in all namespaces, it is listed only in
+// `own_namespace`, and reported as missing input.
 base::Result<snapshot::Snapshot> readCluster(k8sclient::ApiClient& api, base::Clock& clock,
                                              const std::string& own_namespace,
                                              const snapshot::Progress& progress = {});

@@ -19,7 +19,7 @@ bool isAmongWords(std::string_view word, std::initializer_list<std::string_view>
   return std::ranges::count(words, word) > 0;
 }
 
-// Returns the shell word at the start of the text, without the punctuation of a sentence.
+// Returns the shell word at the start of the text, without trailing punctuation such as a period.
 std::string_view firstShellWord(std::string_view text) {
   constexpr std::string_view kEnds = " \n;&|>#()`\033";
   std::size_t end = 0;

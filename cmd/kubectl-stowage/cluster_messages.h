@@ -1,6 +1,7 @@
-// The scheduler, the operator and the agents write kubectl commands into their messages. They do
-// not know the user's connection, and send only text, so the plugin has to search for those
-// commands. Never pass the plugin's own sentences to these functions: use shell::Command for those.
+// Adds the user's connection flags to the kubectl commands in messages from the scheduler, the
+// operator and the agents. These programs do not know the flags, and send plain text, so the
+// functions have to search for the commands. For the plugin's own messages, use shell::Command
+// instead.
 #pragma once
 
 #include <string>
@@ -8,9 +9,9 @@
 
 namespace stowage::kubectl {
 
-// Adds the flags of the shell::Terminal to each command, and keeps the command from being wrapped.
+// Adds the connection flags from shell::Terminal to each command, and prevents line wrapping in it.
 std::string fromCluster(std::string_view message);
-// Does the same in each string of a JSON document.
+// Applies fromCluster() to each string of a JSON document.
 std::string jsonFromCluster(std::string_view json);
 
 bool containsCommand(std::string_view message);

@@ -1,5 +1,5 @@
-// A Command is one verb of the plugin, with its help, its flags and its work. To add a verb, define
-// a function that creates it, and name that function in commands.def.
+// A Command implements one verb (subcommand) of the plugin, including its help and its flags. To
+// add a verb, define a function that creates it, and list that function in commands.def.
 #pragma once
 
 #include <CLI/CLI.hpp>

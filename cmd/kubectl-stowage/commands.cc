@@ -59,8 +59,8 @@ std::vector<std::unique_ptr<Command>> allCommands() {
   return commands;
 }
 
-// Adds the equivalent of `kubectl options`. scripts/package/completion.py reads its flags, and
-// offers them for the other verbs.
+// Adds the equivalent of `kubectl options`. scripts/package/completion.py reads the flags of this
+// verb, and offers them as completions for the other verbs.
 CLI::App* addOptionsVerb(CLI::App& app, Connection& connection) {
   CLI::App* verb = app.add_subcommand("options", "list the global flags of kubectl that work here");
   verb->footer(kAboutOptions);
@@ -97,7 +97,8 @@ std::variant<ParsedCommand, program::EarlyExit> parseCommand(int argc, const cha
           program::parse(app, kProgram, base::versionLine("kubectl-stowage"), "verb", argc, argv))
     return *early;
   if (options->parsed()) return program::EarlyExit{0, program::helpText(app)};
-  // The message about a wrong command line may contain a command.
+  // Create the Terminal first, because an error from validate() may suggest a command, which needs
+  // the connection flags.
   shell::Terminal terminal(clusterFlagsOf(parsed.connection));
   if (const std::string wrong = parsed.command->validate(parsed.connection); !wrong.empty())
     return program::wrongCommandLine(kProgram, wrong, "verb");

@@ -107,7 +107,8 @@ void addFlagsWithoutEffect(CLI::App& app) {
   app.add_flag("--disable-compression")->group(kHiddenGroup)->check(program::trueOrFalse());
 }
 
-// These flags are refused, because the plugin cannot provide the effect that their user relies on.
+// These flags are rejected instead of ignored, because users rely on their effect and the plugin
+// cannot provide it.
 void addRefusedFlags(CLI::App& app) {
   const auto refuse = [](CLI::Option* flag, const std::string& reason) {
     flag->group(kHiddenGroup)->check([reason](const std::string& text) {

@@ -1,5 +1,5 @@
-// The global flags of kubectl (`kubectl options`), with kubectl's meaning. They write into
-// `connection`, which outlives the parsing.
+// Defines kubectl's global flags (`kubectl options`), with the same meaning as in kubectl. The
+// parsed values are stored in `connection`, which must outlive the parsing.
 #pragma once
 
 #include <CLI/CLI.hpp>

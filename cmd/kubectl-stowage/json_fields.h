@@ -1,5 +1,5 @@
-// Reads the fields of the API server's answers by JSON pointers. A field that is missing or has
-// another type counts as empty. Pure functions.
+// Pure functions that read fields of API responses by JSON pointer. A field that is missing or has
+// another type is treated as empty.
 #pragma once
 
 #include <cstddef>

@@ -17,8 +17,8 @@ constexpr std::size_t kMaxHangingIndent = 12;
 
 std::size_t g_line_width = kUnlimitedWidth;
 
-// Returns the indent of continuation lines. If the line starts with a marker such as "note: ", "1.
-// ", "-> " or "wrong  ", they align with the text after it.
+// Returns the indent of continuation lines. If the line starts with a marker such as "note:", "1."
+// or "->", or with a word and two spaces, continuation lines align with the text that follows.
 std::size_t hangingIndentOf(std::string_view line) {
   const std::size_t indent = line.find_first_not_of(' ');
   const std::size_t end = line.find(' ', indent);

@@ -1,4 +1,4 @@
-// Prices on the command line, and amounts of money in answers. Belongs to one thread.
+// Reads prices from the command line, and formats amounts of money. It is not thread safe.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@ namespace stowage::kubectl {
 // Rounds the amount, and separates its thousands, as in "22,400".
 std::string wholeAmount(double amount);
 
-// The average month, as in the calculators of the large clouds.
+// The hours of an average month, as used by the price calculators of the large cloud providers.
 inline constexpr double kHoursOfMonth = 730;
 
 // The unit of the user's prices.

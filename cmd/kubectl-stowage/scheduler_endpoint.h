@@ -1,5 +1,5 @@
-// A client for the HTTPS port of a running stowage-scheduler, which explains pods to users who may
-// not list nodes, and shows its rebalancer's plan. Requests carry the token of the user's
+// A client for the HTTPS port of a running stowage-scheduler. It gets the rebalancer's plan, and
+// explanations of pods for users who may not list nodes. Requests carry the token of the user's
 // kubeconfig. It is not thread safe.
 #pragma once
 

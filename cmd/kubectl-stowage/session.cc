@@ -27,7 +27,7 @@ base::Result<k8sclient::ClientConfig> Session::clientConfig() const {
 }
 
 k8sclient::RestOptions Session::restOptions() const {
-  constexpr int kShowsRequests = 6;  // kubectl logs requests from the same verbosity.
+  constexpr int kShowsRequests = 6;  // kubectl also logs requests at -v=6 and above.
   k8sclient::RestOptions rest;
   rest.user_agent = k8sclient::userAgent("kubectl-stowage");
   rest.timeout = connection_.request_timeout;

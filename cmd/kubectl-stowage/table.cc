@@ -21,8 +21,8 @@ constexpr std::size_t kColumnGap = 2;
 // Text in a narrower column is hard to read.
 constexpr std::size_t kMinTextWidth = 24;
 
-// Returns widths with which the first `columns` columns fit into `max_width`, or nothing if they
-// cannot fit.
+// Returns column widths that make the first `columns` columns fit into `max_width`. The result is
+// empty if they cannot fit.
 std::vector<std::size_t> columnWidths(const std::vector<TableRow>& rows, std::size_t columns,
                                       bool has_head, std::size_t max_width) {
   std::vector<std::size_t> widths(columns);

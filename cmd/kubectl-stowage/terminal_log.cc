@@ -7,7 +7,8 @@
 namespace stowage::kubectl {
 
 void TerminalLog::write(base::LogLevel level, std::string_view message, base::LogFields fields) {
-  // A request can succeed despite these problems, so the verb's own error may never mention them.
+  // Print only these warnings. A request can succeed despite them, so the user might otherwise
+  // never see them.
   const bool matters =
       message == k8sclient::kLogServerWarning || message == k8sclient::kLogNoAnswer ||
       message == k8sclient::kLogCredentialsRefused || message == k8sclient::kLogRefreshFailed;

@@ -22,7 +22,7 @@ if [[ -f $out && -z ${FRESH:-} ]]; then
   exit 0
 fi
 
-# Include the suites -updates and -security, so that the image's libraries have Debian's fixes.
+# Include the -updates and -security suites, so that the image's libraries have Debian's latest fixes.
 own_suite="$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)"
 # shellcheck disable=SC2016  # apt's own variables
 sources="$(apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) main' 'Created-By: Packages' 'Origin: Debian' \

@@ -35,8 +35,8 @@ HELP
 print_commands() {
   local archive=$1 tag=$2 registry=${REGISTRY:-registry.example.com} transport flags=''
   transport=$(transport_of "$archive")
-  # Docker saves uncompressed layers or an image index. Without these flags, skopeo would change the digest, or look for
-  # the architecture of this machine.
+  # Docker saves uncompressed layers or an image index. Without these flags, skopeo would change the digest of the
+  # first, and look only for this machine's architecture in the second.
   [[ $transport != oci-archive ]] || flags='--all --preserve-digests '
   cat <<COMMANDS
 Push it, then install or upgrade Stowage$([[ -n ${REGISTRY:-} ]] || echo " (make image REGISTRY=... fills in your registry)"):
@@ -69,7 +69,7 @@ main() {
   mkdir -p "$out"
   rm -f "$archive" "$out"/{digest,tag,id,stowage.spdx.json}
 
-  # The tag keeps the layers cached until the next build moves it to a new image.
+  # Tag the image, so that its layers stay cached until the next build moves the tag.
   build_stage bookworm "$arch" "${BASE:-}" --tag "localhost/stowage-build:$arch" --iidfile "$out/id"
   id=$(sed 's/^sha256://' "$out/id")
   rm "$out/id"

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
-# Sourced after scripts/lib/common.sh, in the root of the checkout: builds stages of the Dockerfile with docker, podman or buildah.
-# Call open_builder once, then build_stage. `build.sh --help` describes the environment.
+# Functions that build stages of the Dockerfile with docker, podman or buildah. Source this file after
+# scripts/lib/common.sh, in the root of the checkout. Call open_builder once, then build_stage. `build.sh --help`
+# describes the environment variables.
 
 builder() {
   local name
@@ -19,8 +20,8 @@ builder() {
 # podman and docker use the store that their user has configured.
 own_buildah() { buildah --root "$(stowage_cache)/image/storage" --runroot "$(stowage_cache)/image/storage-run" "$@"; }
 
-# base.sh copies this machine's package sources, so they must be Debian's. Finding debootstrap is not enough, because
-# Ubuntu has it too.
+# Succeeds if base.sh can run here. It copies this machine's package sources, so they must be Debian's. Checking for
+# debootstrap is not enough, because Ubuntu has it too.
 can_make_base() {
   [[ $(id -u) -eq 0 ]] && command -v debootstrap >/dev/null && [[ -n $(apt-get indextargets 'Origin: Debian' 2>/dev/null) ]]
 }
@@ -64,7 +65,8 @@ open_builder() {
     exec 8>"$(stowage_cache)/image/.building"
     flock 8
     own_buildah rm --all >/dev/null
-    # Empty the store instead of passing --no-cache, which would rebuild every layer in both builds below.
+    # Empty the store instead of passing --no-cache. That flag would rebuild every layer twice, because
+    # build_with_containers runs two builds.
     [[ -z ${NO_CACHE:-} ]] || own_buildah rmi --all --force >/dev/null
   fi
   export SOURCE_DATE_EPOCH="${SOURCE_DATE_EPOCH:-$(source_date)}"
@@ -80,8 +82,9 @@ build_with_containers() {
   mkdir -p "$ccache"
   arguments+=(--layers --build-arg CCACHE_DIR=/ccache --volume "$ccache:/ccache")
   before="$(left_behind)"
-  # Build the packages stage separately and without --timestamp, because ccache identifies a compiler by its
-  # modification time. The tag keeps a build for another system from removing the stage.
+  # Build the packages stage separately and without --timestamp, which would change the compiler's modification time.
+  # ccache identifies a compiler by that time. Tag the stage, so that a build for another suite or architecture does not
+  # remove it.
   "${containers[@]}" build "${arguments[@]}" --quiet --target packages --tag "$packages" . >/dev/null
   # Omit --quiet, because the compiler's progress and errors appear on standard output.
   "${containers[@]}" build "${arguments[@]}" --timestamp "$SOURCE_DATE_EPOCH" "$@" . >&2

@@ -24,7 +24,7 @@ libraries_of() {
   awk '$2 == "=>" { print $3 } $1 ~ /^\// && $2 ~ /^\(/ { print $1 }' <<<"$listed" | sort -u
 }
 
-# check_hardening PROGRAM...
+# check_hardening PROGRAM...: checks that the programs are hardened, unless RELEASE_FLAGS is set.
 check_hardening() {
   if [[ -n ${RELEASE_FLAGS:-} ]]; then
     echo "hardening is not checked: these programs were built with $RELEASE_FLAGS, for a trial" >&2

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Functions that the project's scripts share, such as for messages, finding Go, and building Go programs into the cache.
+# Shared functions of the project's scripts. They print messages, find Go, and build Go programs into the cache, among
+# other things.
 
 say() { printf '%s\n' "$*" >&2; }
 die() {
@@ -7,10 +8,10 @@ die() {
   exit 1
 }
 
-# The folder that every cache of the project lives in.
+# Prints the folder that contains all caches of the project.
 stowage_cache() { printf '%s\n' "${STOWAGE_CACHE:-$HOME/.cache/stowage}"; }
 
-# This machine's architecture, as Debian, Go and images name it.
+# Prints this machine's architecture under the name that Debian, Go and container images use.
 own_architecture() { uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/'; }
 
 # These print the revision of the sources and its time. Call them in the root of the checkout. An unpacked source
@@ -104,7 +105,7 @@ check_registry() {
 # version 25.
 transport_of() { if tar -tf "$1" index.json >/dev/null 2>&1; then echo oci-archive; else echo docker-archive; fi; }
 
-# Prints $HELM, or else the helm in PATH, or else the one that the tests use. Call it in the root of the checkout.
+# Prints the path of helm: $HELM, or else helm in PATH, or else the tests' helm. Call it in the root of the checkout.
 find_helm() {
   if [[ -n ${HELM:-} ]]; then echo "$HELM"; return; fi
   command -v helm || { tests/tools/tools.sh build helm >&2 && tests/tools/tools.sh path helm; }

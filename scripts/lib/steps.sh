@@ -8,8 +8,9 @@ trap 'rm -rf "$results"' EXIT
 # shellcheck disable=SC2034
 status=0
 
-# A test that did not run must not count as passed. This is how googletest and unittest report a skipped test, or a filter
-# that matches nothing. ctest hides the output of its tests, so cmake/stowage_targets.cmake passes the pattern on to it.
+# A test that did not run must not count as passed. This pattern matches what googletest and unittest print for a
+# skipped test, or for a filter that matches nothing. ctest hides the output of its tests, so
+# cmake/stowage_targets.cmake passes the pattern to ctest.
 export STOWAGE_FAIL_ON_OUTPUT='  SKIPPED ]|Running 0 tests|OK [(]skipped=|Ran 0 tests'
 
 # step NAME COMMAND...: runs the command, shows its output, and saves it in $results/NAME.log.

@@ -38,7 +38,8 @@ planted_bugs() {
   tests/conformance/mutations.py --places && tests/unit/statefulgroup/mutations.py --places &&
     tests/unit/rebalancing/mutations.py --places && tests/plans/mutations.py --places
 }
-# Configure without unity batches, because clang_tidy.py forms its own from gcc's command for each source.
+# Disable unity builds, because clang_tidy.py needs a compile command for each source. It combines the sources into
+# batches itself.
 tidy() {
   cmake --fresh --preset gcc -B "$build" -DSTOWAGE_BATCH=1 -DSTOWAGE_BUILD_BENCH=ON >/dev/null &&
     ninja -C "$build" stowage_commit >/dev/null && python3 scripts/lint/clang_tidy.py "$build" "$@"

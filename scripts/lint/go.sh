@@ -21,7 +21,7 @@ if [[ -n $unformatted ]]; then
   status=1
 fi
 grep -l '^//go:build' "${files[@]}" | sed 's/$/: go vet checks it only if the default build includes it/' || true
-# go vet checks whole packages, so its findings in older files are filtered out.
+# go vet checks whole packages, so filter out its findings in the files that go_older.txt exempts.
 while IFS= read -r folder; do
   if findings=$(cd "$folder" && CGO_ENABLED=0 GOWORK=off go vet -gcflags=all=-dwarf=false . 2>&1); then continue; fi
   while IFS= read -r line; do

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Users of krew copy this file into krew's bin folder, as kubectl_complete-stowage. It runs the completion of the installed
-# version. A link would break, because krew upgrade deletes the folder of the old version.
+# Runs the completion script of the installed plugin version. Users of krew copy this file into krew's bin folder as
+# kubectl_complete-stowage. A symbolic link would break, because krew upgrade deletes the folder of the old version.
 plugin="$(readlink "$(dirname "$0")/kubectl-stowage")" || exit 1
 exec "$(dirname "$plugin")/kubectl_complete-stowage" "$@"

@@ -3,7 +3,7 @@
 #
 # REGISTRY   registry of the image, in the manifests and as the chart's default; empty: the container runtime's default
 # IMAGE_TAG  tag of the image, in the same places; empty: VERSION, the tag of a release
-# HELM       the helm to use; default: the one in PATH, else the one of tests/tools/tools.sh
+# HELM       the helm program; default: helm in PATH, or else the helm that tests/tools/tools.sh provides
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/common.sh

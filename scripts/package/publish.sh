@@ -31,8 +31,10 @@ check_checkout() {
   scripts/version.py --check >&2
 }
 
-# ghcr.io can deny access to a package that was never pushed. github_release.sh sets DENIED_MEANS_UNPUBLISHED after its login,
-# because there a token that cannot read a package cannot overwrite it either. Other registries have tokens that may only write.
+# Succeeds if the registry's error means that this version is not published. ghcr.io can answer "denied" for a package
+# that was never pushed. github_release.sh therefore sets DENIED_MEANS_UNPUBLISHED after its login. This is safe on
+# ghcr.io, where a token that cannot read a package cannot overwrite it either. It is unsafe on registries that have
+# write-only tokens.
 says_unpublished() {
   local denied=': denied[:"]|access to the resource is denied|(StatusCode:|status:|from registry|HTTP) 403\b'
   grep -qiE 'reading manifest .*(manifest unknown|name unknown|not found)' "$work/error" ||
@@ -70,7 +72,7 @@ refuse() { die "$1:$version exists with other content, and nodes may have pulled
 push() {
   [[ -z $published_image || $published_image == "$digest" ]] || refuse "$image"
   [[ -z $published_chart ]] || chart_is_the_published_one || refuse "$chart"
-  # The image comes first, so that no published chart names an image that is missing.
+  # Push the image first, so that a published chart never refers to a missing image.
   [[ -n $published_image ]] || skopeo copy --quiet --all --preserve-digests "oci:$work/images:$version" "docker://$image:$version"
   [[ -n $published_chart ]] || "$helm" push "$work/files/stowage-$version.tgz" "oci://${chart%/*}" >&2
 }
@@ -92,7 +94,8 @@ trap 'rm -rf "$work"' EXIT
 digest_of "$image" >/dev/null
 
 rm -rf build/publish
-# The plugin prints Helm commands with this registry, because its users have no clone.
+# Compile the registry into the plugin. The Helm commands that it suggests must use the published chart, because users
+# of a release have no clone of the repository.
 export STOWAGE_PUBLISHED_AT=$REGISTRY
 # shellcheck disable=SC2086  # one word for each target
 OUT=$work/files scripts/package/build.sh ${TARGETS:-}
@@ -103,7 +106,8 @@ published_image=$(digest_of "$image")
 published_chart=$(digest_of "$chart")
 $dry_run || push
 
-# The files of a release have no folders, and stowage.yaml is the name of the plain manifests.
+# Release files cannot be in subfolders, so move the krew manifest up. Rename it, because the Kubernetes manifests
+# already use the name stowage.yaml.
 if [[ -d $work/files/krew ]]; then mv "$work/files/krew/stowage.yaml" "$work/files/krew.yaml" && rmdir "$work/files/krew"; fi
 echo "$image@$digest" >"$work/files/IMAGE"
 (cd "$work/files" && rm SHA256SUMS && sha256sum -- * >../SHA256SUMS && mv ../SHA256SUMS .)

@@ -3,7 +3,8 @@
 #
 #   kubectl-stowage            the launcher (packaging/launcher.c)
 #   lib/                       the plugin, its libraries and the loader
-#   kubectl_complete-stowage   and share/, with man pages, completion and licences
+#   kubectl_complete-stowage   the completion script for kubectl
+#   share/                     man pages, shell completion and licences
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/image/programs.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Compiles the plugin in the image of scripts/simulate.sh. The virtual machines of Colima and Podman have only 2 GiB by default,
-# but may have many cores, so the free memory limits the number of compilers.
+# Compiles the plugin in the image of scripts/simulate.sh. The number of parallel compilers is limited by the free
+# memory, because the virtual machines of Colima and Podman may have many cores but only 2 GiB by default.
 set -euo pipefail
 readonly MIB_PER_COMPILER=1400
 

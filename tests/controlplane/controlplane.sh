@@ -177,9 +177,9 @@ start_etcd() {
 
 etcd_version() { "$(binary_path etcd)" --version | sed -n 's/^etcd Version: //p'; }
 
-# Streamed lists need the progress notifications of etcd 3.4.31 or 3.5.13 (k8s.io/apiserver, pkg/storage/feature), but
-# conda-forge has 3.4.16. With an older etcd, the API server would offer streamed lists and then fail them, which delays
-# the start of each client by seconds.
+# Succeeds if etcd supports the progress notifications that streaming lists (WatchList) need. That requires 3.4.31 or
+# 3.5.13 (k8s.io/apiserver, pkg/storage/feature), but conda-forge has 3.4.16. With an older etcd, the API server would
+# offer streaming lists and then fail them, which delays the start of each client by seconds.
 etcd_reports_progress() {
   local major minor patch
   IFS=.- read -r major minor patch _ <<<"$(etcd_version)"
@@ -292,7 +292,8 @@ command_start() {
   mkdir -p "$dir/logs"
   dir="$(cd "$dir" && pwd)"
   if alive "$dir/etcd.pid" || alive "$dir/apiserver.pid"; then die "a control plane already runs in $dir"; fi
-  # Without kube-controller-manager, no service accounts are created, so this admission plugin would refuse every pod.
+  # Without kube-controller-manager, no service accounts are created, so the ServiceAccount admission plugin would
+  # reject every pod.
   [[ -n "$manager$accounts" ]] || disabled=ServiceAccount
   [[ -n "$taints" ]] || disabled+="${disabled:+,}TaintNodesByCondition"
   binary_path kubectl >"$dir/kubectl.path"

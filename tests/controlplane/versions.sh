@@ -13,7 +13,8 @@ oldest_k8s() { printf '1.34.4\n'; }
 # The newest version that Stowage is tested with. It is not the default, because it needs a newer Go.
 newest_k8s() { printf '1.38.0-rc.0\n'; }
 
-# require_go_for VERSION: selects a Go that compiles this version. If the installed Go is too old, it downloads its successor.
+# require_go_for VERSION: selects a Go toolchain that can compile this Kubernetes version. If the installed Go is too
+# old, GOTOOLCHAIN makes it download a newer one.
 require_go_for() {
   require_go
   if [[ "$1" == 1.38.* && "$(go env GOVERSION)" == go1.26* ]]; then

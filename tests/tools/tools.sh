@@ -71,7 +71,7 @@ compile() {
   local folder
   local -a flags=(-mod=readonly -tags "$tags")
   folder="$(module_folder)"
-  # These take far longer to compile than they run, so they are not optimised.
+  # Disable optimisation for these tools, because they take far longer to compile than to run.
   case "$module" in */descheduler | */karpenter | */kueue) flags+=('-gcflags=all=-dwarf=false -N -l') ;; esac
   build_go_binary "$folder" "./$package" "$pinned" '-s -w' 'some minutes on 2 cores' "${flags[@]}"
 }

@@ -70,7 +70,8 @@ int CheckCommand::run(Session& session) {
     if (!api) return Session::complain(api.error().message(), 2);
     const check::CheckInput cluster =
         CheckReader(**api).read(session.clock().wallNow(), snapshot->objects);
-    snapshot->taken = cluster.now;  // The ages of pods must not depend on the user's clock either.
+    // Use the API server's time for the ages of pods, because the user's clock may be wrong.
+    snapshot->taken = cluster.now;
     findings = check::checkCluster(cluster, *snapshot);
     advice = check::adviseSetup(cluster, *snapshot, overridesContext(session.connection()));
   }

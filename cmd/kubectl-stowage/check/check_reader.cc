@@ -105,9 +105,9 @@ check::CheckInput CheckReader::read(base::WallTime local_time,
   return std::move(input_);
 }
 
-// A Lease lasts only 15 seconds, and the clock of a laptop can be wrong by more than that. The API
-// server writes its own time into a SelfSubjectReview, which every user may create and which is not
-// stored.
+// Reads the API server's time, to check whether Leases have expired. A Lease lasts only 15 seconds,
+// and the clock of a laptop can be wrong by more than that. The server writes its time into a
+// SelfSubjectReview, which every user may create and which is not stored.
 std::optional<base::WallTime> CheckReader::readServerTime() {
   const auto answer = api_.create(
       resourcePath({"authentication.k8s.io", "v1", "selfsubjectreviews"}, ""),
@@ -290,12 +290,12 @@ check::PolicyEffect CheckReader::effectOfPolicy(const char* name) {
       if (action == "Deny") return check::PolicyEffect::kDenies;
     }
   }
-  // Without a binding that denies, a policy that could not be read has no effect either.
+  // No binding denies requests, so the policy has no effect, even if it could not be read.
   return policy ? check::PolicyEffect::kNotEnforced : check::PolicyEffect::kAbsent;
 }
 
 void CheckReader::readEvents() {
-  // A sample is enough, because the events of competing schedulers alternate all the time.
+  // A sample is enough: if several schedulers compete, recent events come from all of them.
   const std::string list = get(resourcePath({"events.k8s.io", "v1", "events"}, ""), "the events",
                                {{"fieldSelector", "reason=Scheduled"}, {"limit", "1000"}});
   if (list.empty()) return;

@@ -15,7 +15,7 @@ class CheckReader {
  public:
   explicit CheckReader(k8sclient::ApiClient& api) : api_(api) {}
 
-  // `local_time` is used only if the API server does not tell its own time.
+  // `local_time` is used only if the API server's time cannot be read.
   check::CheckInput read(base::WallTime local_time, const snapshot::ClusterObjects& objects = {});
 
  private:

@@ -34,7 +34,8 @@ void noteConsolidation(const nlohmann::json& pool, check::PodMovers& movers) {
   if (!fieldAt(pool, "/spec/replicas").is_null()) return;
   const nlohmann::json budgets = listAt(pool, "/spec/disruption/budgets");
   if (textAt(pool, "/spec/disruption/consolidationPolicy") == "WhenEmpty") {
-    // Pods that tolerate a taint may be there to escape consolidation (docs/guides/savings.md).
+    // Do not report a tainted pool, because it may be dedicated to pods that must be protected from
+    // consolidation (docs/guides/savings.md).
     if (listAt(pool, "/spec/template/spec/taints").empty())
       movers.when_empty_pools.push_back(textAt(pool, "/metadata/name"));
   } else if (textAt(pool, "/spec/disruption/consolidateAfter") != "Never" &&
@@ -54,8 +55,8 @@ void CheckReader::readKarpenter(const snapshot::ClusterObjects& objects) {
   const auto list = [&](const std::string& plural) {
     const auto answer =
         api_.get(k8sclient::resourcePath({"karpenter.sh", "v1", plural}, ""), {}, {});
-    // Report the failure only if Karpenter has nodes, because the API server also refuses an
-    // unauthorised user if Karpenter is not installed.
+    // Report the failure only if the cluster has Karpenter nodes. A user without the permission
+    // gets this error even if Karpenter is not installed.
     if (!answer && answer.error().code != base::Code::kNotFound && has_nodes)
       input_.unread.push_back("Karpenter's " + plural +
                               " could not be read: " + answer.error().message);
@@ -79,7 +80,8 @@ void CheckReader::readKarpenter(const snapshot::ClusterObjects& objects) {
   }
 }
 
-// GKE and AKS run Cluster Autoscaler outside the cluster, so only its status shows it there.
+// Looks for Cluster Autoscaler's pod, and then for its status ConfigMap. GKE and AKS run the
+// autoscaler outside the cluster, so it has no pod there.
 void CheckReader::readClusterAutoscaler(const snapshot::ClusterObjects& objects) {
   if (const kubeapi::PodPtr pod = check::podRunning("cluster-autoscaler", objects)) {
     const nlohmann::json spec = fullSpecOf(api_, *pod);

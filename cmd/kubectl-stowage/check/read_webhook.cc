@@ -16,7 +16,8 @@
 namespace stowage::kubectl {
 namespace {
 
-// Returns the latest expiry in the CA bundle, which also has the old certificate during a rotation.
+// Returns the latest expiry time of the certificates in the CA bundle. During a rotation, the
+// bundle contains both the old and the new certificate.
 std::optional<base::WallTime> expiryOfBundle(const std::string& base64) {
   // Certificates that never expire name the year 9999, which WallTime cannot hold.
   constexpr int kLastYear = 2200 - 1900;

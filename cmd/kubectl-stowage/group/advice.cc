@@ -30,8 +30,8 @@ const MemberReport* firstUnavailableMember(const GroupReport& report) {
   return absent;
 }
 
-// Suggests a rollback only if the group has at least `revisions` revisions, because there must be
-// one that is older than the failing template.
+// Advises the user to fix the template. Also suggests a rollback if the group has at least
+// `revisions` revisions, which means that one of them is older than the failing template.
 std::string fixTemplate(const GroupReport& report, std::size_t revisions) {
   if (report.revisions.size() < revisions) return "fix spec.template";
   return "fix spec.template, or: " +
@@ -48,8 +48,8 @@ std::string adviceFor(const GroupReport& report) {
     return fixTemplate(report, 1) +
            (report.has_agent ? "; spec.agent.resources sets the resources of stowage-agent" : "");
   }
-  // If a condition contains a command, the agent or the operator knows the remedy better than the
-  // plugin does.
+  // Prefer a command in a condition's message, because the agent or the operator that wrote it
+  // knows more about the problem than the plugin does.
   for (const kubeapi::Condition& condition : report.conditions) {
     const bool is_main = condition.type == "Ready" || condition.type == "Available";
     if (is_main && condition.status == "False" && containsCommand(condition.message))

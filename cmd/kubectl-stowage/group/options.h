@@ -23,10 +23,11 @@ struct Options {
   std::string name;  // The name of the group. For `replace`, it is the name of the pod.
   bool json = false;
   bool watch = false;
-  bool colours = false;  // It is not a flag, but says whether standard output shows colours.
+  bool colours = false;  // Whether standard output shows colours. No flag sets this.
   std::optional<std::int64_t> to_revision;
   std::optional<int> shard;
-  std::string successor;  // The pod that should become the leader. If it is empty, any member may.
+  // The pod that should become the leader. If it is empty, any member may become the leader.
+  std::string successor;
 };
 
 }  // namespace stowage::kubectl

@@ -19,7 +19,8 @@ using statefulgroup::ShardView;
 
 namespace {
 
-// Refuses the replacement in the modes in which the operator would not create the new pod.
+// Returns why the group's state forbids a replacement, or an empty string. The operator creates no
+// pods for a group that is paused, hibernated or being deleted.
 std::string modeRefusal(const kubeapi::StatefulGroup& group) {
   switch (statefulgroup::modeOf(group)) {
     case GroupMode::kPaused:

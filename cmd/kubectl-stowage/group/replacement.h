@@ -18,9 +18,9 @@ struct Replacement {
 Replacement judgeReplacement(const statefulgroup::Observed& observed, const kubeapi::MemberPod& pod,
                              base::WallTime now);
 
-// Returns the pod patch that asks the operator for the replacement. With `with_metadata`, it also
-// sets the labels and annotations of the group's template. An admission policy that is newer than
-// the pod may require them in every write.
+// Returns the pod patch that requests a replacement from the operator. With `with_metadata`, the
+// patch also sets the labels and annotations of the group's pod template, because an admission
+// policy that was added after the pod's creation may reject any update without them.
 std::string replacementRequest(const kubeapi::StatefulGroup& group, const kubeapi::MemberPod& pod,
                                base::WallTime now, bool with_metadata);
 

@@ -46,7 +46,7 @@ std::string operationText(std::optional<statefulgroup::OperationKind> kind,
   const std::string_view what =
       kind ? kDoing.at(static_cast<std::size_t>(*kind)) : "being worked on";
   if (!start) return std::string(what);
-  // The stored time can have any value, so it is clamped to prevent an overflow.
+  // The start time comes from the cluster and can have any value, so clamp it to avoid an overflow.
   constexpr base::Duration kMaxAge = std::chrono::hours(24 * 365);
   return fmt::format("{} for {}", what,
                      roughDuration(now - std::clamp(*start, now - kMaxAge, now)));
@@ -56,12 +56,13 @@ std::string describeOperation(const Member& member, base::WallTime now) {
   return operationText(member.operation->kind, member.operation->start, now);
 }
 
-// Describes an operation that the group's status records while no pod has a record of it.
+// Describes an operation that is recorded only in the group's status, and not on a pod.
 std::string describeOperation(const kubeapi::group::InFlight& flight, base::WallTime now) {
   return operationText(statefulgroup::kindOf(flight), flight.start_time, now);
 }
 
-// Returns the message of an unready member's role hook, which the operator copies into the status.
+// Returns the message of the hook that reports an unready member's role. The operator copies this
+// message into the group's status.
 std::string hookMessageOf(const Member& member, const kubeapi::StatefulGroup& group) {
   for (const auto& unhealthy : group.status.unhealthy_replicas) {
     if (unhealthy.pod == member.pod->meta.name) return fromCluster(unhealthy.message);

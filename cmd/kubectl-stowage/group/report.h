@@ -19,7 +19,7 @@ struct MemberReport {
   std::string role;
   std::string node;
   std::string revision;  // The revision of its current pod.
-  std::string target;    // The revision that it should have. It is empty if that is unknown.
+  std::string target;    // The desired revision, or empty if it is unknown.
   std::optional<base::Duration> age;
   std::optional<base::Duration> unready;  // How long the pod has been unready, if known.
   std::string note;
@@ -37,7 +37,8 @@ struct ShardReport {
   std::string leader;
   std::string doing;      // The running operation, and the name of its member.
   std::string waits_for;  // The operator's reason for waiting.
-  std::string rule;  // The operator's rule that acts or waits (docs/reference/planner-rules.md).
+  // The planner rule that the operator is applying (docs/reference/planner-rules.md).
+  std::string rule;
   std::vector<MemberReport> members;
 };
 

@@ -50,8 +50,8 @@ std::string valueText(const Json& value, Content content) {
   return base::oneLine(text, kMaxValueBytes);
 }
 
-// Indexes the elements of a list by the field that identifies them. Returns nullopt if no field
-// does.
+// Indexes the elements of a list by a key field, such as `name`. Returns nullopt if no key field
+// identifies every element uniquely.
 std::optional<std::map<std::string, const Json*>> byName(const Json& list) {
   for (const char* key : {"name", "topologyKey", "shards", "mountPath", "containerPort"}) {
     std::map<std::string, const Json*> named;

@@ -43,8 +43,9 @@ base::Result<const Revision*> chooseTarget(const kubeapi::StatefulGroup& group,
         fmt::format("there is no revision {}; there is {}", *to,
                     known.empty() ? "none" : fmt::format("{}", fmt::join(known, ", "))));
   }
-  // If the spec equals the newest revision, go back to the one before it. Any other spec is about
-  // to become a new revision, so go back to the newest stored one.
+  // If the spec equals the newest revision, roll back to the revision before it. Otherwise the spec
+  // has not been stored as a revision yet, or not as the newest, so roll back to the newest
+  // revision.
   const RevisionChoice choice =
       statefulgroup::chooseRevision(group, history, group.status.collision_count);
   const bool at_newest = choice.kind == RevisionChoice::Kind::kCurrent;
@@ -54,8 +55,8 @@ base::Result<const Revision*> chooseTarget(const kubeapi::StatefulGroup& group,
   return &revisions[revisions.size() - back];
 }
 
-// The CustomResourceDefinition has defaults for fields that a revision omits. They are written
-// explicitly, or the API server would set the defaults.
+// Converts a revision's topology into spec.topology. A revision omits fields that are empty or off.
+// They must be written explicitly, or the API server would apply the CRD's defaults instead.
 Json topologySpec(const Json& stored) {
   Json spec = stored.is_object() ? stored : Json::object();
   if (!spec.contains("failureDomains")) spec["failureDomains"] = Json::array();
@@ -126,8 +127,8 @@ base::Result<Rollback> planRollback(const std::string& group_json,
         fmt::format("revision {} has no agent.removeShard, so shards would be removed without "
                     "moving their data; wait for their removal, or set spec.shards back to {}",
                     revision.number(), group.spec.shards));
-  // Only the fields of kRestoredFields are patched. A revision also stores `claims` and the version
-  // of its rendering, but a rollback cannot change those.
+  // Only kRestoredFields are patched. A revision also stores `claims` (the volumeClaimTemplates)
+  // and `renderVersion`, but a rollback cannot change them.
   Json operations = Json::array();
   Json changed_before = Json::object();
   Json changed_after = Json::object();
@@ -139,7 +140,8 @@ base::Result<Rollback> planRollback(const std::string& group_json,
     if (!old.is_null()) changed_before[part] = old;
     if (!now.is_null()) changed_after[part] = now;
   }
-  // If switchover.preStop is not set, pods get the preStop hook exactly if the agent has hooks.
+  // Restore the revision's switchover.preStop. If that field is unset, pods get the preStop hook
+  // only if the agent has hooks, so the field is removed when this default matches the revision.
   const auto written = group.spec.switchover.pre_stop;
   const bool by_default = revision.hasAgentHooks();
   const bool waits = after.contains("preStop");
@@ -163,7 +165,8 @@ base::Result<Rollback> planRollback(const std::string& group_json,
   rollback.remarks = remarksOn(group, patchRestores(group_json, operations, revision), revision);
   Json patch = Json::array();
   patch.push_back({{"op", "test"}, {"path", "/metadata/uid"}, {"value", group.meta.uid.view()}});
-  // Test the generation, because the resourceVersion also changes with every update of the status.
+  // Detect concurrent changes by the generation, because the resourceVersion also changes with
+  // every status update.
   patch.push_back(
       {{"op", "test"}, {"path", "/metadata/generation"}, {"value", group.meta.generation}});
   patch.insert(patch.end(), operations.begin(), operations.end());

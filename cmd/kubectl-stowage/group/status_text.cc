@@ -19,7 +19,8 @@ using OrderedJson = nlohmann::ordered_json;
 
 // These conditions are always shown, in this order.
 constexpr std::array<std::string_view, 3> kMainConditions = {"Ready", "Available", "Progressing"};
-// These conditions are shown only if their status differs from the normal one that is given here.
+// Pairs of a condition type and its normal status. These conditions are shown only if they have
+// another status.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kNormalStatuses = {
     {{"Degraded", "False"},
      {"TemplateValid", "True"},
@@ -67,7 +68,7 @@ std::string conditions(const GroupReport& report, bool colours) {
         found != nullptr && (found->status.view() != usual || found->reason == "Infeasible");
     if (is_unusual) add(*found, table);
   }
-  // The status Unknown is not shown, because nodes without failure domains are normal in small
+  // Spread is not shown if it is Unknown, because nodes without failure domains are normal in small
   // clusters.
   const auto* spread = kubeapi::findCondition(report.conditions, "Spread");
   if (spread != nullptr && spread->status == "False") add(*spread, table);
@@ -112,7 +113,8 @@ Tint tintOf(const ShardReport& shard) {
   return shard.available < shard.wanted ? Tint::kCare : Tint::kGood;
 }
 
-// The voters are also shown if there are learners, because MIN AVAILABLE counts only voters.
+// Formats the AVAILABLE column. If some members do not vote, it also shows the number of voters,
+// because the column MIN AVAILABLE counts only voters.
 std::string available(const ShardReport& shard) {
   std::string text = fmt::format("{}/{}", shard.available, shard.wanted);
   if (shard.voters != shard.wanted)
@@ -121,7 +123,8 @@ std::string available(const ShardReport& shard) {
 }
 
 std::string shards(const GroupReport& report, bool colours) {
-  // No rule applies to a group in its desired state, so the column is then omitted.
+  // Omit the RULE column if the operator applies no rule, as when the group is in its desired
+  // state.
   const bool rules = std::any_of(report.shards.begin(), report.shards.end(),
                                  [](const ShardReport& shard) { return !shard.rule.empty(); });
   std::vector<std::string> head = {"SHARD",         "AVAILABLE",           "UPDATED",
@@ -199,8 +202,8 @@ OrderedJson shardJson(const ShardReport& shard) {
   return json;
 }
 
-// Returns whether a member became unready so recently that even a running operator may not have
-// reported it yet. That happens repeatedly with a crashing member.
+// Returns whether a member became unready so recently that even a healthy operator may not have
+// updated the status yet. This is often the case for a member in a crash loop.
 bool hasJustFailed(const ShardReport& shard) {
   return std::any_of(shard.members.begin(), shard.members.end(), [](const MemberReport& member) {
     return member.unready && *member.unready < std::chrono::seconds(10);

@@ -1,5 +1,5 @@
-// `kubectl stowage switchover` annotates the leader's pod, and waits for the operator to move the
-// role.
+// `kubectl stowage switchover` annotates the leader's pod, and waits until the operator has made
+// another member the leader.
 #pragma once
 
 #include <string>

@@ -31,7 +31,8 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr base::Duration kWatchInterval = std::chrono::seconds(1);
-constexpr std::size_t kMaxLineBytes = 1000;  // Longer lines of text from the cluster are cut off.
+// Text that comes from the cluster, such as a revision's name, is truncated to this length.
+constexpr std::size_t kMaxLineBytes = 1000;
 
 k8sclient::CallOptions writeOptions() {
   k8sclient::CallOptions options;
@@ -124,7 +125,8 @@ base::Result<std::string> Verbs::rollback(const Options& options) {
   }
   std::string text = fmt::format("{}: the spec is at revision {} ({}) again. Changed:\n",
                                  options.name, plan->number, revision);
-  // The field names are untrusted, because anybody who may write revisions can choose them.
+  // Remove control characters and limit the length, because each change contains field names from a
+  // ControllerRevision. Anyone who can write ControllerRevisions controls these names.
   for (const std::string& change : plan->changes)
     text += "  " + base::oneLine(change, kMaxLineBytes) + "\n";
   if (hidesValues(plan->changes))
@@ -160,8 +162,9 @@ base::Result<std::string> Verbs::restart(const std::string& name) {
   if (!read) return base::fail(read.error());
   const kubeapi::StatefulGroup& group = *read->observed.group;
   const auto& updates = group.spec.update_strategy;
-  // The restart would never happen, and would block all later updates, because they would then need
-  // new pods too.
+  // Reject the restart, because it needs new pods and InPlaceOnly forbids recreating them. Setting
+  // restartTime anyway would block all later updates: their revisions would include it, so they
+  // would need new pods too.
   if (updates.type == UpdateType::kRollingUpdate &&
       statefulgroup::rollingUpdateOf(group.spec).pod_update_policy == PodUpdatePolicy::kInPlaceOnly)
     return base::fail(
@@ -219,8 +222,8 @@ base::Result<std::string> Verbs::replace(const std::string& name) {
   if (!verdict.refusal.empty())
     return base::fail(base::Code::kConflict,
                       fmt::format("{} is not replaced: {}", name, verdict.refusal));
-  // The pod is only annotated. The operator replaces it, because it may first have to wait for a
-  // switchover, a gate or the PodDisruptionBudget.
+  // Annotate the pod instead of deleting it. The operator then replaces it when that is safe, which
+  // may mean waiting for a leader switchover, a health check or the PodDisruptionBudget.
   const auto path = k8sclient::resourcePath({"", "v1", "pods"}, ns_, name);
   const kubeapi::StatefulGroup& group = *read->observed.group;
   const base::WallTime now = clock_.wallNow();

@@ -34,7 +34,8 @@ class Verbs {
                         const std::string& value);
   base::Result<std::string> setPaused(const std::string& name, bool paused);
   base::Result<std::string> replace(const std::string& pod);
-  // Explains a refused patch if another client has changed the group. Otherwise returns nullopt.
+  // Call this after a failed patch. Returns an error message if another client has changed or
+  // recreated the group since it was read, or else nullopt.
   std::optional<std::string> concurrentChangeOf(const kubeapi::StatefulGroup& group);
 
   k8sclient::ApiClient& api_;

@@ -42,8 +42,8 @@ std::unique_ptr<Servers> httpsServers();
 // Summarises the failed checks in an answer to /readyz?verbose, in one line.
 std::string failedChecks(int status, std::string_view body);
 
-// Probes all addresses every second until they are ready, and then returns a line for each. After
-// `limit`, returns an error that names those that are not ready.
+// Probes all addresses every second until they are ready, and then returns one line per address.
+// After `limit`, returns an error that names the addresses that are not ready.
 base::Result<std::string> awaitReady(Servers& network, const std::vector<Server>& servers,
                                      base::Duration limit, base::Clock& clock,
                                      const std::stop_token& stop = {});

@@ -1,5 +1,6 @@
-// The verb `give-back`. It returns released pods to their ReplicaSets, and needs no running
-// scheduler.
+// The verb `give-back`. The scheduler can release (detach) a pod from its ReplicaSet, so that a
+// replacement, the surge pod, starts while the old pod still runs. This verb returns released pods
+// to their ReplicaSets, and needs no running scheduler.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -121,7 +122,8 @@ class GiveBackCommand final : public Command {
     const kubeapi::ObjectMeta& meta = released->meta;
     const std::string pod = "pod " + kubeapi::objectKey(meta);
     const std::string_view set = release.replica_set.name.view();
-    // A restored pod has no owner, so the garbage collector would not remove it.
+    // A pod that was restored from a backup has no owner, so the garbage collector would not delete
+    // it. If its ReplicaSet is missing, the user has to delete the pod.
     if (release.replica_set.uid.empty()) {
       const auto found = api.get(
           k8sclient::resourcePath({"apps", "v1", "replicasets"}, meta.ns.view(), set), {}, {});

@@ -1,4 +1,4 @@
-// What the API server shows of an installed rebalancer: its configuration, history and events.
+// Reads the configuration, history and events of the installed rebalancer from the API server.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

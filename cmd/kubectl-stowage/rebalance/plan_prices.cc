@@ -23,8 +23,8 @@ void reprice(rebalancing::Plan& plan, const planning::NodePrices& prices,
   for (auto& earlier : plan.earlier) earlier.step.cost = costs[earlier.step.node];
   plan.worker_cost = scope.today().workers.cost;
   for (const auto& kept : plan.kept) {
-    // The plan's cost of the workers excludes unselected and draining nodes. SavingScope has
-    // counted them, so they are subtracted.
+    // worker_cost must exclude nodes that are draining or not selected. SavingScope includes them,
+    // so subtract their cost.
     for (const auto cause : {planning::Cause::kNotSelected, planning::Cause::kDraining}) {
       if (kept.cause == causeText(cause).name) plan.worker_cost -= costs[kept.node];
     }

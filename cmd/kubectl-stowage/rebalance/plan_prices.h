@@ -1,5 +1,6 @@
-// Shows a plan of the rebalancer in the prices of a price list. The plan itself stays the one that
-// the scheduler makes by its own prices. A pure function.
+// Converts the costs in a rebalancing plan to the prices of the user's price list. The steps of the
+// plan do not change, because the scheduler chooses them with its own prices. The functions are
+// pure.
 #pragma once
 
 #include "planning/cost/node_prices.h"

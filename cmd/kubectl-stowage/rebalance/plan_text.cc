@@ -102,8 +102,8 @@ std::string stepSections(std::vector<Plan::Step> steps, const PlanStyle& style) 
 }
 
 std::string keptSection(std::vector<Plan::Kept> kept, const PlanStyle& style) {
-  // Nodes whose pods fit nowhere else come last, because full nodes are the goal. An administrator
-  // can act on the other causes.
+  // List nodes whose pods fit nowhere else last, because they need no action. An administrator can
+  // resolve the other causes.
   std::ranges::stable_partition(kept, [](const auto& each) { return each.cause != "NoRoom"; });
   std::map<std::string, std::size_t> counts;
   PlanRows rows;

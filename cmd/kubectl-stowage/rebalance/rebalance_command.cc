@@ -1,4 +1,5 @@
-// The verb `rebalance`. It shows the rebalancer's plan, its progress, and why the other nodes stay.
+// The verb `rebalance`. It shows the rebalancer's plan, its progress, and why the other nodes are
+// not emptied.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,7 +22,8 @@
 namespace stowage::kubectl {
 namespace {
 
-// Describes what a scheduler with these settings would do with the plan, judging by the objects.
+// Returns the state to show for a locally computed plan: what a scheduler with this configuration
+// would do with it, given the cluster's current objects.
 std::string stateOfOwnPlan(const rebalancing::Plan& plan, const rebalancing::MoveRules& rules,
                            const rebalancing::History& history) {
   const config::RebalancingConfig& settings = rules.config().rebalancing;
@@ -183,8 +185,8 @@ class RebalanceCommand final : public Command {
       if (!prices) return base::fail(prices.error());
       // reprice() compares the price list with the original prices of these profiles.
       snapshot->profiles = config->profiles;
-      // A preview with --from or --config plans with the price list. An installed scheduler plans
-      // with its own prices, so its plan must not change.
+      // Plan with the user's prices only for a preview with --from or --config. Otherwise the plan
+      // must match that of the installed scheduler, which uses its own prices.
       if (input_.fromFiles() || input_.hasConfig()) usePrices(*prices, config->profiles);
     }
     rebalancing::History history;
@@ -209,7 +211,9 @@ class RebalanceCommand final : public Command {
   SchedulerEndpoint scheduler_;
   PriceInput prices_;
   std::string output_;
-  std::optional<bool> serves_webhook_;  // It is known only for the installed configuration.
+  // Whether the scheduler serves the eviction webhook. It is set only if the configuration was read
+  // from the installed scheduler.
+  std::optional<bool> serves_webhook_;
 };
 
 }  // namespace

@@ -55,7 +55,8 @@ bool webhookWorks(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api
   return probe.result != kFails;
 }
 
-// Only a budget or the webhook makes a drain wait until the new pod has started.
+// Adds a note about workloads that a drain would take down. A drain waits for a replacement pod
+// only if a PodDisruptionBudget or the eviction webhook delays the eviction.
 void noteOutages(const rebalancing::MoveRules& rules, bool webhook_works, rebalancing::Plan& plan) {
   const std::string names = drains::listOutages(rules, webhook_works);
   if (names.empty()) return;

@@ -1,5 +1,5 @@
-// Adds the released pods, and the pods that block a drain, to a plan that the plugin has computed
-// itself.
+// Adds two lists to a locally computed plan: the pods that block a drain, and the released pods,
+// which the scheduler has detached from their ReplicaSets so that replacements start first.
 #pragma once
 
 #include <optional>
@@ -9,9 +9,10 @@
 
 namespace stowage::kubectl {
 
-// Only the scheduler sees a refused patch, so that cause is read from its events. `api` is null if
-// the objects come from files. After an error, the plan lacks only that cause.
-// `serves_webhook` is absent if the scheduler's flags are unknown.
+// Only the scheduler knows if the API server has refused to release a pod, so this cause is read
+// from the scheduler's events. If that fails, the function returns the error, and the plan is
+// otherwise complete. `api` is null if the objects come from files. `serves_webhook` is nullopt if
+// the scheduler's flags are unknown.
 base::Status addSurgeStatus(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api,
                             std::optional<bool> serves_webhook, rebalancing::Plan& plan);
 

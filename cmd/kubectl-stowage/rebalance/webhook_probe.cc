@@ -11,7 +11,7 @@
 namespace stowage::kubectl {
 namespace {
 
-// A user may be allowed to evict pods in only some namespaces.
+// The test tries several namespaces, because the user may lack the permission to evict in some.
 constexpr int kMaxProbedNamespaces = 10;
 
 WebhookProbe runSelfTest(k8sclient::ApiClient& api, std::string_view ns) {
@@ -34,7 +34,8 @@ WebhookProbe runSelfTest(k8sclient::ApiClient& api, std::string_view ns) {
   return {kFails, fmt::format("a dry-run eviction in namespace {} did not reach it", ns)};
 }
 
-// Returns "" if no failure is reported. The texts are those of the scheduler's DegradedFeatures.
+// Returns the webhook failure that the scheduler reports in the events of its Lease, or "" if there
+// is none. The texts below must match the messages of the scheduler's DegradedFeatures.
 std::string reportedWebhookFailure(k8sclient::ApiClient& api, const std::string& ns,
                                    const std::string& lease_name) {
   constexpr std::string_view kDegraded = "cannot use the eviction webhook: ";
@@ -45,7 +46,8 @@ std::string reportedWebhookFailure(k8sclient::ApiClient& api, const std::string&
       k8sclient::resourcePath({"", "v1", "events"}, ns),
       {.query = {{"fieldSelector", "involvedObject.kind=Lease,involvedObject.name=" + lease_name}}},
       {});
-  // Ignore events from before the current leader, which does not withdraw its predecessor's report.
+  // Ignore events from before the current leader acquired the Lease, because a new leader does not
+  // report that a failure of the previous leader has ended.
   auto latest = base::parseTime(textAt(parsedJson(lease.value_or("")), "/spec/acquireTime"));
   std::string failure;
   for (const nlohmann::json& event : listAt(parsedJson(events.value_or("")), "/items")) {

@@ -12,12 +12,13 @@ std::string roundedAmount(double amount);
 // Returns, for example, "31 %".
 std::string shareText(double share);
 
-// A policy may move pods to spot nodes, whose price is unknown. Its result therefore has a list
-// price only if all workers have one.
+// Returns the cost of `nodes` in the result of a placement policy. It includes a list price only if
+// all workers have one, because the policy may move pods to spot nodes, whose price is unknown.
 planning::Amount amountForPolicy(const planning::Capacity& nodes,
                                  const planning::Capacity& workers);
 
-// Uses the user's prices if there are any, and otherwise the built-in list prices.
+// Formats the costs in an answer. It uses the user's prices if there are any, and otherwise the
+// built-in list prices.
 class Bill {
  public:
   // The answer must be about a plan or about node sizes.

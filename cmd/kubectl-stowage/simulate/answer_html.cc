@@ -90,7 +90,7 @@ void drawResizing(HtmlPage& page, const snapshot::Snapshot& snapshot,
       row.columns[0].push_back(tileOf(today[node], Look::kEmpty));
   }
   if (rows.empty()) return;
-  // Nodes of another type look the same in the map, so the bars have to show the saving.
+  // The node map draws all instance types alike, so add bars that show the saving.
   page.bars(pools.size() == 1 ? "The cost of this pool" : "The cost of these pools",
             {{"Today", 1}, {"After resizing", 1 - saved / cost, true}});
   page.nodeMap({"Today", "After resizing"}, rows);
@@ -106,7 +106,7 @@ void drawUtilization(HtmlPage& page, const planning::Utilization& utilization) {
   }
 }
 
-// Draws today's nodes, and gives `look` to those in `marked`.
+// Draws the current nodes. Nodes in `marked` are drawn in the style `look`.
 void drawLoads(HtmlPage& page, const std::vector<planning::PricedNode>& nodes,
                const std::vector<NodeLoad>& loads, const std::unordered_set<base::Symbol>& marked,
                Look look) {
@@ -127,7 +127,7 @@ void drawNodes(HtmlPage& page, const snapshot::Snapshot& snapshot,
   drawLoads(page, planning::pricedNodes(snapshot.objects, {}), loads, marked, look);
 }
 
-// Keeps as many points as a curve can show, including the first and the last.
+// Reduces the values to at most kCurvePoints evenly spaced samples, including the first and last.
 std::vector<double> sampled(const std::vector<double>& values) {
   if (values.size() <= kCurvePoints) return values;
   std::vector<double> points(kCurvePoints);
@@ -224,7 +224,7 @@ void drawAnswer(HtmlPage& page, const Answer& answer, const snapshot::Snapshot& 
   }
 }
 
-// The page begins with the short answer. All other figures are folded away.
+// Shows the short answer first, and puts all other figures into a collapsed section.
 void showComparison(HtmlPage& page, const Outline& outline, const Answer& answer) {
   for (const Section& section : adviceSections(answer)) showSection(page, section, answer);
   showSection(page, utilizationSection(answer), answer);

@@ -29,8 +29,8 @@ struct CauseWords {
   const char* title;
   const char* remedy;
 };
-// The rows are in the order of DrainCause. No remedy scales a database or removes Recreate, because
-// either can corrupt data.
+// The rows are in the order of DrainCause. No remedy may suggest scaling a database or removing the
+// Recreate strategy, because either change can corrupt data.
 constexpr auto kCauseWords = std::to_array<CauseWords>({
     {"NoController", "No controller", "Delete these pods first, or run them in a Deployment."},
     {"SeveralBudgets", "More than one budget", "Keep one for each pod."},

@@ -8,19 +8,19 @@
 
 namespace stowage::kubectl {
 
-// These are the names in JSON and in tables.
+// These return the names that are used in JSON and in tables.
 const char* nameOfOutcome(drains::DrainOutcome outcome);
 const char* nameOfCause(drains::DrainCause cause);
 const char* remedyFor(drains::DrainCause cause);
 
-// Returns the line with the counts for the short answer.
+// Returns one line for the short answer, which counts the workloads that a drain affects.
 std::string drainSentence(const drains::DrainForecast& forecast);
-// Each cause names at most `max_names` of its workloads.
+// Groups the workloads by outcome and cause, and lists at most `max_names` workloads per cause.
 std::vector<Section> causeSections(const drains::DrainForecast& forecast, std::size_t max_names);
 Section workloadTable(const drains::DrainForecast& forecast);
 
 Outline outlineOf(const DrainReport& report, const Answer& answer);
-// This fits on about two screens, however many workloads there are.
+// Returns a summary that fits on about two screens, regardless of the number of workloads.
 Outline shortDrainOutlineOf(const Answer& answer, const snapshot::Snapshot& snapshot);
 
 }  // namespace stowage::kubectl

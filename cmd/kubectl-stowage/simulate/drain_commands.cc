@@ -20,8 +20,8 @@ bool hasEmptyDir(const planning::Move& move) {
 
 std::vector<std::string> drainCommandsOf(const planning::RemovalPlan& plan) {
   std::vector<base::Symbol> removed;
-  // Pods move only between nodes of the same kind, so the order of drains matters only within a
-  // kind.
+  // The plan moves pods only between nodes of the same kind (same platform, and both spot or both
+  // on-demand). The order of drains therefore matters only within a kind.
   std::map<base::Symbol, std::vector<const PlanStep*>> by_kind;
   for (const PlanStep& step : plan.steps) {
     removed.push_back(step.node);
@@ -50,7 +50,8 @@ std::vector<std::string> drainCommandsOf(const planning::RemovalPlan& plan) {
     }
     add("uncordon", temporary);
   }
-  // An invalid node name gives an empty command, and the drains are unsafe without their cordons.
+  // A command is empty if it has an invalid node name. Return no commands at all then, because
+  // draining is unsafe if a cordon command is missing.
   if (std::ranges::count(commands, std::string()) > 0) return {};
   return commands;
 }

@@ -8,8 +8,8 @@
 
 namespace stowage::kubectl {
 
-// A node is not drained if its pods need their replacements to start first, because a drain would
-// not wait for those.
+// The commands do not drain a node that has a pod whose replacement must start first, because
+// kubectl drain would not wait for the replacement.
 std::vector<std::string> drainCommandsOf(const planning::RemovalPlan& plan);
 
 }  // namespace stowage::kubectl

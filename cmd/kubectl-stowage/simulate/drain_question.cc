@@ -24,7 +24,8 @@ std::string namespaceOfScheduler(const snapshot::Snapshot& snapshot) {
   return {};
 }
 
-// `installed` is the forecast with the program's settings, which assumes that it has a webhook.
+// Returns what a drain does to a workload with the installed scheduler. `installed` was forecast
+// with that scheduler's settings, but assumes the eviction webhook, which may be off.
 DrainOutcome outcomeToday(const check::InstalledProgram& program,
                           const WorkloadForecast& installed) {
   const bool is_protected =

@@ -1,4 +1,4 @@
-// The pods that a StatefulGroup of a manifest asks for, as stowage-operator would create them.
+// Returns the pods and claims that stowage-operator would create for a StatefulGroup manifest.
 #pragma once
 
 #include "input/manifests/workload.h"

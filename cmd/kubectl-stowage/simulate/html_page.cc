@@ -13,17 +13,17 @@
 namespace stowage::kubectl {
 namespace {
 
-// These constants describe the chart of curves, which the browser scales.
+// These constants define the layout of the line chart, in SVG units that the browser scales.
 constexpr double kWidth = 640;
 constexpr double kHeight = 300;
 constexpr double kMargin = 64;  // The margin holds the labels of the axes.
 constexpr int kTicks = 4;       // The tick at 0 is not counted.
 constexpr std::size_t kColours = 6;
-// With more nodes a tile is a small square, which shows its name under the pointer.
+// Above this number of nodes, tiles are small squares that show their names only in a tooltip.
 constexpr std::size_t kMaxNamedTiles = 120;
 constexpr std::size_t kMaxTileNameLength = 16;
 
-// The colours are readable on both backgrounds, also for people who cannot tell red from green.
+// The colours are readable in light and dark mode, and also with red-green colour blindness.
 constexpr std::string_view kStyle = R"(
 :root{color-scheme:light dark;--ink:#1b1f24;--paper:#fff;--faint:#d5dae0;--soft:#57606a;
 --fill:#9cc6f5;--note:#fff6e0;
@@ -95,7 +95,8 @@ bool isNumber(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789.,%/ ") == std::string_view::npos;
 }
 
-// The domain is the same for all nodes, so it is left out. Long names wrap in their tile.
+// Removes the DNS domain from a long node name, because it is the same for all nodes. A name that
+// is still too long wraps in its tile.
 std::string tileName(std::string_view name) {
   const bool address = name.find_first_not_of("0123456789.") == std::string_view::npos;
   if (!address && name.size() > kMaxTileNameLength) name = name.substr(0, name.find('.'));

@@ -22,7 +22,8 @@ struct NodeTile {
   } look = Look::kInUse;
 };
 
-// The nodes of one pool, in each column of a map.
+// One row of a node map. It has the tiles of one node pool for each column, such as today and after
+// the plan.
 struct TileRow {
   std::string name;
   std::vector<std::vector<NodeTile>> columns;
@@ -48,7 +49,7 @@ struct Axis {
 
 struct Curve {
   std::string name;
-  // The values are fractions of the vertical axis, and are evenly spaced.
+  // Each value is a fraction of the vertical axis. The points are evenly spaced horizontally.
   std::vector<double> values;
 };
 
@@ -60,7 +61,7 @@ class HtmlPage {
   HtmlPage& heading(std::string_view text);
   HtmlPage& paragraph(std::string_view text);
   HtmlPage& list(const std::vector<std::string>& items, bool numbered);
-  // The rest of the page can be folded away under this title. Call it at most once.
+  // Puts the rest of the page into a collapsible section with this title. Call it at most once.
   HtmlPage& foldRest(std::string_view title, bool open);
   HtmlPage& commands(const std::vector<std::string>& lines);
   // Each row must have as many cells as `head`. Numbers are aligned to the right.

@@ -1,4 +1,4 @@
-// The three figures with which an HTML report opens. A pure function.
+// Computes the key figures at the top of an HTML report. The function is pure.
 #pragma once
 
 #include <vector>

@@ -1,4 +1,4 @@
-// ManifestInput: the files that `simulate -f` asks about. Belongs to one thread.
+// Reads the manifest files that are given to `simulate -f`. It is not thread safe.
 #pragma once
 
 #include <string>

@@ -36,7 +36,8 @@ Section preemptionSection(const planning::Fit& fit) {
   return section;
 }
 
-// Messages about claims name the pod or its own claim, so they differ among equal replicas.
+// Removes the names of the pod and its claims from the scheduling message, so that replicas that
+// are pending for the same reason can be grouped.
 std::string reasonWithoutNames(const simulation::PodResult& result) {
   std::string reason = result.message;
   const auto drop = [&](const std::string& name) {

@@ -1,5 +1,6 @@
-// An Outline has the sentences and tables of an answer, for both the terminal and the HTML report.
-// Text from the cluster is not escaped yet. Plain values and pure functions.
+// An Outline contains the sentences and tables of an answer, for both the terminal and the HTML
+// report. Text from the cluster is not escaped yet. The types are plain values, and the functions
+// are pure.
 #pragma once
 
 #include <cstddef>
@@ -52,7 +53,8 @@ Outline outlineOf(const planning::RemovalPlan& plan, const Answer& answer);
 std::string outlineText(const Outline& outline, bool colours = false,
                         std::size_t table_width = lineWidth());
 
-// Counts the lines on a screen of 80 columns, so that every terminal gets the same content.
+// Counts the lines that the outline needs at 80 columns. The width is fixed, so that an answer is
+// shortened in the same way on every terminal.
 std::size_t screenLinesOf(const Outline& outline);
 
 // Lists what the input lacks, the notes of the answer, and the commands that complete the input.
@@ -60,8 +62,8 @@ std::vector<std::string> notesOf(const Answer& answer, const snapshot::Snapshot&
 
 struct InputCounts {
   std::size_t nodes = 0;
-  std::size_t pods = 0;        // Finished pods do not count.
-  std::size_t namespaces = 0;  // Only namespaces with such pods count.
+  std::size_t pods = 0;        // Finished pods are not counted.
+  std::size_t namespaces = 0;  // Only namespaces with unfinished pods are counted.
   std::size_t budgets = 0;
 };
 InputCounts inputCountsOf(const snapshot::Snapshot& snapshot);

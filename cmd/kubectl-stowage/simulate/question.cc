@@ -19,7 +19,7 @@ namespace {
 
 using snapshot::MissingInput;
 
-// Returns what the input lacks about these nodes and their pods.
+// Returns input that is missing for simulating the removal of these nodes, or nullopt.
 std::optional<MissingInput> missingOn(const std::vector<base::Symbol>& nodes,
                                       const snapshot::Snapshot& snapshot) {
   const auto is_named = [&](const base::Symbol& node) {
@@ -89,8 +89,8 @@ void addAdvice(const planning::SavingScope& scope, const simulation::Policy* pol
   advice.utilization = planning::utilizationOf(scope, saving, kept);
   if (options.always_finds_next_steps || saving.freed.nodes == 0)
     advice.next_steps = planning::findNextSteps(scope, policy, saving, !options.is_short, progress);
-  // The rebalancer is not recommended beside an autoscaler, and in a large cluster its estimate
-  // never exceeds the manual plan.
+  // Recommend the rebalancer only if the cluster is small and has no node autoscaler. For a large
+  // cluster, its estimate is a subset of the plan for manual drains, so it never saves more.
   const bool offers_rebalancer = advice.autoscaler == planning::NodeAutoscaler::kNone &&
                                  planning::isSmallEnoughToPlanAgain(scope);
   if (offers_rebalancer || !options.is_short)

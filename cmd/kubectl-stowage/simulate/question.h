@@ -1,4 +1,5 @@
-// The questions of `kubectl stowage simulate`, and their answers. Plain values and pure functions.
+// Defines the questions that `kubectl stowage simulate` can answer, and their answers. The types
+// are plain values, and the functions are pure.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +26,8 @@ namespace stowage::kubectl {
 
 struct AdviceOptions {
   RebalancerSettings rebalancer = {};
-  // If false, next steps are searched only if the plan frees nothing, which saves many plans.
+  // Next steps are options that would let a plan free more nodes. If this is false, they are
+  // searched only if the plan frees no node, because the search computes many more plans.
   bool always_finds_next_steps = true;
   // If true, only what the short answer shows is computed.
   bool is_short = false;
@@ -41,7 +43,7 @@ struct CompareQuestion {
 // Do these workloads fit?
 struct FitQuestion {
   std::vector<input::Workload> workloads;
-  std::vector<std::string> notes = {};  // These are about the manifest.
+  std::vector<std::string> notes = {};  // Notes from reading the manifest.
 };
 // Where do the pods of these nodes go?
 struct RemoveQuestion {
@@ -61,12 +63,12 @@ struct RightSizeQuestion {
 using Question = std::variant<CompareQuestion, FitQuestion, RemoveQuestion, ConsolidateQuestion,
                               RightSizeQuestion, DrainQuestion>;
 
-// The input lacks so much that any answer would be a guess.
+// Replaces the answer if so much input is missing that the result would be a guess.
 struct Withheld {
   snapshot::MissingInput missing;
 };
 
-// What --compare and --consolidate find out beyond their plan.
+// The results of --compare and --consolidate other than the plan for removing nodes.
 struct SavingAdvice {
   planning::Utilization utilization = {};
   planning::NextSteps next_steps = {};
@@ -74,35 +76,39 @@ struct SavingAdvice {
   planning::NodeAutoscaler autoscaler = planning::NodeAutoscaler::kNone;
   bool has_autopilot_nodes = false;
   std::optional<planning::RightSizing> sizing = {};
-  std::vector<planning::Action> actions = {};     // The best comes first.
-  std::optional<planning::Action> combined = {};  // This is NextSteps::together.
+  std::vector<planning::Action> actions = {};  // The best action comes first.
+  // The action that combines all changes (NextSteps::together).
+  std::optional<planning::Action> combined = {};
 };
 
 using FlagValues = std::vector<std::pair<std::string, std::string>>;
 
 // What an answer needs to know about the command line.
 struct Invocation {
-  FlagValues flags = {};      // Suggested commands repeat them.
+  FlagValues flags = {};      // These flags are added to suggested commands.
   std::string no_usage = {};  // This says why the usage of pods could not be read.
   bool suggests_usage_file = false;
   bool details = false;
-  bool has_own_prices = false;  // The rebalancer does not know these prices.
+  // The user gave prices on the command line, which the rebalancer in the cluster does not have.
+  bool has_own_prices = false;
 };
 
 struct Answer {
-  const char* question = "";  // This is its name in JSON.
+  const char* question = "";  // The name of the question in JSON.
   std::variant<Withheld, planning::Comparison, planning::Fit, planning::Removal,
                planning::RemovalPlan, planning::RightSizing, DrainReport>
       found;
-  std::vector<std::string> notes = {};  // The notes on missing input are in the snapshot instead.
-  std::string placed_by = {};           // This names the scheduler that a plan assumes.
+  // Notes on missing input are not included here, because the snapshot has them.
+  std::vector<std::string> notes = {};
+  std::string placed_by = {};  // This names the scheduler that a plan assumes.
   PriceUnit unit = {};
   SavingAdvice advice = {};
   Invocation invocation = {};
   drains::DrainForecast forecast = {};  // It is empty for -f and --right-size.
 };
 
-// If `policy` is null, the question chooses its default. A comparison ignores the policy.
+// If `policy` is null, each question uses its own default policy. A CompareQuestion ignores
+// `policy`.
 base::Result<Answer> answer(const Question& question, const snapshot::Snapshot& snapshot,
                             const simulation::Policy* policy,
                             const snapshot::Progress& progress = {});
@@ -117,7 +123,7 @@ std::string answerText(const Answer& answer, const snapshot::Snapshot& snapshot,
                        bool colours = false);
 // docs/reference/simulation.md describes the fields.
 std::string answerJson(const Answer& answer, const snapshot::Snapshot& snapshot);
-// The page loads no other file.
+// Returns a self-contained HTML page.
 std::string answerHtml(const Answer& answer, const snapshot::Snapshot& snapshot);
 
 }  // namespace stowage::kubectl

@@ -42,7 +42,7 @@ config::SchedulerConfig assumedConfig(const planning::SavingScope& scope,
   if (!settings.node_selector.empty()) rebalancing.node_selector = settings.node_selector;
   if (!settings.removable_nodes.empty()) rebalancing.removable_nodes = settings.removable_nodes;
   if (rebalancing.routed_to.empty()) rebalancing.routed_to = config.profiles.front().scheduler_name;
-  // The chart routes neither kube-system nor its own namespace.
+  // The chart does not route pods in kube-system or in Stowage's own namespace to the scheduler.
   rebalancing.unrouted_namespaces.emplace_back("kube-system");
   for (const kubeapi::PodPtr& pod : scope.snapshot().objects.all<kubeapi::Pod>()) {
     if (isStowageScheduler(*pod)) rebalancing.unrouted_namespaces.push_back(pod->meta.ns.str());

@@ -13,20 +13,21 @@ namespace stowage::kubectl {
 
 struct RebalancerSettings {
   std::optional<config::SchedulerConfig> config = {};  // Without it, the defaults apply.
-  // The selectors of the command line. Empty ones leave those of the configuration in place.
+  // The label selectors from the command line. If one is empty, the configured selector applies.
   std::string node_selector = {};
   std::string removable_nodes = {};
 };
 
 struct RebalancerEstimate {
   planning::NextStep plan = {};
-  // A rule that stops the rebalancer from emptying a node that the manual plan removes.
+  // The reason why the rebalancer would not empty a node that the plan for manual drains removes.
   std::optional<planning::Blocker> obstacle = {};
 };
 
-// Assumes that all namespaces but kube-system take part, and that the rebalancer has the options
-// and prices of the scope. A large cluster gets no second plan: the estimate is then the part of
-// the `manual` plan that the rebalancer's rules allow.
+// Assumes that rebalancing is enabled for all namespaces except kube-system, with the options and
+// prices of `scope`. `manual` is the saving of the plan for manual drains. For a large cluster, the
+// planner is not run again, and the estimate is the part of `manual` that the rebalancer's rules
+// allow.
 RebalancerEstimate estimateRebalancer(const planning::SavingScope& scope,
                                       const RebalancerSettings& settings,
                                       const planning::Saving& manual,

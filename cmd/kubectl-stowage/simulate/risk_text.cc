@@ -39,7 +39,8 @@ constexpr auto kHazardWords = std::to_array<HazardWords>({
 });
 static_assert(kHazardWords.size() == static_cast<std::size_t>(Hazard::kHostPathData) + 1);
 
-// Names an example if data or a database is at risk. Other workloads are only counted.
+// Describes the hazard's effect on the workloads. Several workloads are only counted, but one is
+// named as an example if data or a database is at risk.
 std::string effectOn(const std::set<std::string>& workloads, Hazard hazard) {
   const char* noun = hazard == Hazard::kProgress       ? "Job"
                      : hazard == Hazard::kNoController ? "pod"
@@ -91,7 +92,8 @@ std::vector<Concession> concessionsOf(const planning::Action& action) {
   }
   if (action.kind == planning::Action::Kind::kResize && action.plan.change.overloads)
     concessions.push_back({"first raise memory requests that are too low"});
-  // Lost data cannot be undone, so it must be named even if nothing else is.
+  // Add the worst risks last, because shortened texts keep the last entries. Data loss cannot be
+  // undone, so it must always be mentioned.
   for (const Risk risk : {Risk::kOverload, Risk::kEmptyDirData, Risk::kHostPathData})
     add_hazards(risk, risk);
   return concessions;

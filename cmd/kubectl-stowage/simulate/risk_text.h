@@ -19,7 +19,7 @@ std::vector<Concession> concessionsOf(const planning::Action& action);
 // Completes a headline, for example with ", if 5 workloads are down while they restart".
 std::string drawbackOf(const planning::Risks& risks, const planning::NodeChange& change);
 
-// Returns the name in JSON.
+// These return the names that are used in JSON.
 const char* nameOfHazard(planning::Hazard hazard);
 const char* nameOfRisk(planning::Risk risk);
 

@@ -66,7 +66,7 @@ std::string flagHint(const planning::NextStep& step) {
   return words.empty() ? "" : fmt::format(" ({})", fmt::join(words, " "));
 }
 
-// Returns the words between the amount and the concessions.
+// Returns the part of the sentence after the amount, such as " by resizing 2 node pools".
 std::string howToSave(const planning::Action& action, const Answer& answer, bool is_brief) {
   if (action.kind == ActionKind::kResize) {
     return " by " + (action.pools.size() == 1 && !is_brief
@@ -83,7 +83,7 @@ std::string howToSave(const planning::Action& action, const Answer& answer, bool
 std::string hintOf(const planning::Action& action, const Answer& answer) {
   if (action.kind == ActionKind::kResize)
     return action.plan.changes.empty() ? " (--right-size)" : " (--right-size --allow start-first)";
-  // The next command shows the flags of the first action, so a long list is not repeated.
+  // Omit a long list of flags for the first action, because the suggested command shows them.
   const bool has_command = std::holds_alternative<planning::Comparison>(answer.found) &&
                            action.plan.changes.size() > 1 &&
                            action.plan.changes == answer.advice.actions.front().plan.changes;

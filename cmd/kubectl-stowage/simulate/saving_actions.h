@@ -12,7 +12,7 @@ namespace stowage::kubectl {
 
 // Completes "You can save $100 a month", for example with "by removing 2 of 6 worker nodes".
 std::string actionSummary(const planning::Action& action, const Answer& answer);
-// Says what the action saves, what it gives up, and whether it needs Stowage.
+// Says what the action saves, what its drawbacks are, and whether it needs Stowage.
 std::string actionSentences(const planning::Action& action, const Answer& answer);
 Section actionSection(const std::vector<planning::Action>& actions, const Answer& answer);
 // Says what all changes together would save.

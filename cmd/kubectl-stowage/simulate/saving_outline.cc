@@ -26,10 +26,10 @@ using planning::Blocker;
 using planning::Cause;
 using planning::Saving;
 
-// If there are more blockers, they are grouped by their cause.
+// Above this number, blockers are grouped by their cause.
 constexpr std::size_t kMaxBlockerRows = 15;
 
-// If there are more commands, only -o json shows them.
+// Above this number, the drain commands are shown only with -o json.
 constexpr std::size_t kMaxDrainCommands = 40;
 
 bool allHaveListPrices(const Saving& saving) {
@@ -52,7 +52,8 @@ std::string shareOfWorkers(const planning::Capacity& nodes, const Saving& saving
 
 std::string savingOfPool(const planning::Pool& pool, const Saving& saving, const PriceUnit& unit) {
   if (saving.priced) return costText(pool.freed, saving, unit);
-  // The headline excludes pools without a list price, so a share for one would not add up.
+  // Show no share for a pool without a list price. The total saving excludes such pools, so the
+  // shares would not add up to it.
   if (pool.freed.listed_nodes == 0 && saving.freed.listed_nodes > 0) return "no list price";
   return shareText(planning::amountOf(pool.freed).shareOf(saving.workers));
 }
@@ -158,7 +159,8 @@ std::vector<std::string> assumptionsOf(const Saving& saving, const Answer& answe
   return lines;
 }
 
-// Groups the policies by pending pod, because a pod that fits no node is pending with all of them.
+// Returns one line per pending pod, with the placement policies under which it stays pending. This
+// avoids repeating a pod that fits on no node for every policy.
 std::vector<std::string> whyPodsWait(const planning::Comparison& comparison) {
   std::map<std::string, std::vector<const planning::Occupation*>> by_pod;
   for (const planning::Occupation& each : comparison.occupations) {
@@ -227,7 +229,8 @@ Section commandSection(const planning::RemovalPlan& plan) {
   return section;
 }
 
-// A plain drain would evict these pods before their replacements are ready.
+// Lists rollout commands for pods whose replacements must start first. kubectl drain would evict
+// these pods before their replacements are ready.
 Section startFirstSection(const planning::RemovalPlan& plan) {
   if (plan.starting_first.empty()) return {};
   std::set<std::string> commands;

@@ -22,8 +22,8 @@ using planning::Saving;
 using planning::SavingObstacle;
 
 struct ObstacleText {
-  std::string what;    // This follows "3 workloads".
-  std::string remedy;  // This says what the user can do, and what that gives up.
+  std::string what;    // Completes a phrase such as "3 workloads".
+  std::string remedy;  // What the user can do, and its drawbacks.
 };
 
 // A remedy should remove only this obstacle. If it has further effects, its text must name them.
@@ -82,8 +82,8 @@ bool resourcesLimitAllPools(const Saving& saving, const SavingAdvice& advice) {
              [](const auto& pool) { return pool.limiting_resource.empty(); });
 }
 
-// Users who read "well packed" stop looking for savings, so say it only if the pods' usage is known
-// and other node types were compared.
+// Reports "well packed" only if the pods' usage is known and other node types were compared,
+// because users who read it stop looking for savings.
 const char* whyNodesAreFull(const Answer& answer) {
   const SavingAdvice& advice = answer.advice;
   if (std::ranges::any_of(advice.utilization.pools,

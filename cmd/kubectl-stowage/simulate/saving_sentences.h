@@ -1,4 +1,4 @@
-// The sentences about a saving: its figures, and what would make it larger. Pure functions.
+// Pure functions that describe a saving, and what would make it larger.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace stowage::kubectl {
 
-// Returns the action that the headline offers, or null.
+// Returns the action that the headline recommends, or null.
 const planning::Action* headlineAction(const Answer& answer);
 // States the saving, or the reason why there is none.
 std::string savingHeadline(const Answer& answer);
@@ -22,8 +22,8 @@ std::vector<std::string> remarksOnActions(const Answer& answer);
 std::string rebalancerSentence(const Answer& answer);
 // Says what Stowage's placement saves as pods are recreated.
 std::string placementSentence(const planning::Comparison& comparison, const Answer& answer);
-// Describes the first `count` obstacles, each with its remedy. It leaves out those whose removal is
-// known not to help.
+// Describes the first `count` obstacles, each with its remedy. It omits an obstacle if removing it
+// is known to save nothing.
 std::vector<std::string> obstacleSentences(const Answer& answer, std::size_t count);
 
 }  // namespace stowage::kubectl

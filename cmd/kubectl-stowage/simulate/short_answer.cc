@@ -36,14 +36,15 @@ Section reasonSection(const Answer& answer) {
   return section;
 }
 
-// Returns the notes that are shown even if the screen is full: the first one each about the plan,
-// the node sizes and the input.
+// Returns the notes that are shown even if the answer exceeds one screen: at most one note each
+// about the plan, the node sizes and the input.
 std::vector<std::string> essentialNotes(const Answer& answer, const snapshot::Snapshot& snapshot) {
   const std::vector<std::string>& of_plan = savingOf(answer)->notes;
   std::vector<std::string> notes;
   if (!of_plan.empty()) notes.push_back(of_plan.front());
   if (answer.notes.size() > of_plan.size()) notes.push_back(answer.notes[of_plan.size()]);
-  // Objects that a command can add, such as budgets, matter more than files that were skipped.
+  // Prefer missing input that the user can fetch with a command, such as PodDisruptionBudgets. It
+  // matters more than a skipped file.
   const auto missing = std::ranges::min_element(
       snapshot.input.missing, {}, [](const auto& each) { return each.command.empty(); });
   if (missing != snapshot.input.missing.end()) notes.push_back(missing->message);

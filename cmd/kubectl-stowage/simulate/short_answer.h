@@ -1,5 +1,5 @@
-// The answer of --compare on one screen: the saving, the utilization, the actions and the next
-// command. Pure functions.
+// Builds the short answer of --compare, which fits on one screen. It shows the saving, the
+// utilization, the actions and the command to run next. The functions are pure.
 #pragma once
 
 #include "cmd/kubectl-stowage/simulate/outline.h"

@@ -183,7 +183,7 @@ void SimulateCommand::addAdviceFlags(CLI::App& app) {
          "--spot-nodes", spot_nodes_,
          "nodes with these labels are spot nodes, in addition to those with well-known labels")
       ->type_name("LABELS");
-  // A suggested command has to ask about the same cluster, under the same conditions.
+  // Record these flags, so that suggested commands simulate the same cluster with the same options.
   for (const std::string name :
        {"--from", "--config", "--prices", "--price", "--currency", "--selector", "--removable",
         "--max-fullness", "--relax", "--policy", "--allow", "--allow-brief-outage", "--spot-nodes",
@@ -194,7 +194,8 @@ void SimulateCommand::addAdviceFlags(CLI::App& app) {
 }
 
 std::string SimulateCommand::validateAdviceFlags() {
-  // The answers about drains show the outcome with and without start-first anyway.
+  // Ignore --allow start-first for a drain, whose answer shows the outcome both with and without
+  // it.
   const bool is_about_drain = drains_all_ || !nodes_.empty();
   if (is_about_drain) std::erase(allowed_, "start-first");
   const bool allows = !allowed_.empty() || !outage_namespaces_.empty();
@@ -220,7 +221,8 @@ std::string SimulateCommand::validateAdviceFlags() {
   return {};
 }
 
-// Adds the usage and the spot nodes, and checks the names that only the cluster can confirm.
+// Adds the pods' resource usage and labels the spot nodes. Also checks that --spot-nodes matches a
+// node, and that the namespaces of --allow-brief-outage exist.
 base::Status SimulateCommand::completeSnapshot(Session& session, snapshot::Snapshot& snapshot) {
   if (!manifests_.given() && !price_template_ && !drains_all_)
     invocation_.no_usage = input_.loadUsage(session, snapshot);
@@ -373,7 +375,7 @@ int SimulateCommand::printPriceValues(const snapshot::Snapshot& snapshot) const 
 int SimulateCommand::run(Session& session) {
   const bool names_namespace = !session.ns().empty();
   if (!manifests_.given()) input_.wantControllers();
-  // The remaining nodes must also hold the next run of a Job that has finished.
+  // Read finished pods too, because the remaining nodes need capacity for the next run of a Job.
   if (compare_ || right_size_ || consolidate_) input_.wantFinishedPods();
   if (const base::Status read = price_input_.read(); !read.ok())
     return Session::complain(read.message(), 2);

@@ -1,5 +1,4 @@
-// SimulateCommand: `simulate`, which answers questions about a cluster without changing it
-// (question.h).
+// The verb `simulate`. It answers the questions in question.h without changing the cluster.
 #pragma once
 
 #include <string>

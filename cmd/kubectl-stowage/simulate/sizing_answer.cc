@@ -19,7 +19,8 @@ std::string machineSizeText(const planning::PoolShape& shape) {
 std::vector<std::string> replacementSteps(const planning::Recommendation& next) {
   std::vector<std::string> zones;
   for (const auto& [zone, nodes] : next.zones) {
-    // On AKS without availability zones, the label has the number of a fault domain.
+    // Skip numeric zones: on AKS without availability zones, the zone label is a fault domain
+    // number.
     if (zone.find_first_not_of("0123456789") != std::string::npos)
       zones.push_back(fmt::format("{} in {}", nodes, zone));
   }

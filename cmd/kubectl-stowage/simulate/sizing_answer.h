@@ -1,4 +1,4 @@
-// The sentences and tables about node sizes, for the terminal and the report. Pure functions.
+// Pure functions that describe recommended node sizes, for the terminal and the HTML report.
 #pragma once
 
 #include <string>

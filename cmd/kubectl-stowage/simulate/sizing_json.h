@@ -1,4 +1,5 @@
-// Node sizes as JSON. docs/reference/right-size.md describes the fields. Pure functions.
+// Pure functions that format recommended node sizes as JSON. docs/reference/right-size.md describes
+// the fields.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

@@ -11,7 +11,7 @@ namespace stowage::kubectl {
 // Returns whether unused requests cost enough to be mentioned.
 bool hasOversizedRequests(const Answer& answer);
 
-// Has rows for the `max_pools` most expensive pools. With `brief`, workloads with oversized
+// Returns a table of the `max_pools` most expensive pools. With `brief`, workloads with oversized
 // requests are named without their figures.
 Section utilizationSection(const Answer& answer, std::size_t max_pools = SIZE_MAX,
                            bool brief = false);

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # usage: build.sh NAME OUT
-# Builds the oracle in folder NAME into the file OUT, from the code of Kubernetes $K8S (default: the version in go.mod).
-# Files for one minor version carry its build tag, like kube1.36.
+# Builds the oracle in folder NAME into the file OUT. An oracle runs upstream Kubernetes code, so that tests can compare
+# Stowage's results with it. It is built from Kubernetes $K8S (default: the version in go.mod). Files that are specific
+# to one minor version have its build tag, such as kube1.36.
 set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
