@@ -108,7 +108,7 @@ data:
         return
       fi
       has 'role:master|master_link_status:up' ||
-        fail "the replica is not in sync. If its primary is lost for good, run in $POD_NAME: valkey-cli -h $POD_IP cluster failover force"
+        fail "the replica is not in sync. If its primary is lost for good and you accept losing the writes that the replica has missed, run in $POD_NAME: valkey-cli -h $POD_IP cluster failover force"
       note_sync || true
       has cluster_state:ok || echo "outage: some slots have no primary, or this member reaches too few primaries"
     }
