@@ -18,8 +18,8 @@ builder prints which program would build: docker, podman or buildah, the first t
 
 environment
   BUILDER            docker, podman or buildah
-  BASE               image to build on, of Debian 12 (debian:bookworm-slim, or one by digest). Without it root makes one
-                     from Debian's packages where debootstrap is installed; else the Dockerfile's own is pulled
+  BASE               the Debian 12 image to build on. By default, root builds one from Debian's packages if debootstrap
+                     is installed. Otherwise the builder pulls debian:bookworm-slim
   NO_CACHE           1: packages are downloaded again, and so is a base that debootstrap made
   ARCH               arm64: cross-build the image; its tag ends with -arm64
   REGISTRY           the registry in the commands that are printed at the end; nothing is pushed
@@ -35,8 +35,8 @@ HELP
 print_commands() {
   local archive=$1 tag=$2 registry=${REGISTRY:-registry.example.com} transport flags=''
   transport=$(transport_of "$archive")
-  # Docker saves uncompressed layers or an image index. Without these flags, skopeo would change the digest of the
-  # first, and look only for this machine's architecture in the second.
+  # Docker saves uncompressed layers or an image index. --preserve-digests stops skopeo from compressing the
+  # layers, which would change the digest. --all makes it copy every architecture of an index.
   [[ $transport != oci-archive ]] || flags='--all --preserve-digests '
   cat <<COMMANDS
 Push it, then install or upgrade Stowage$([[ -n ${REGISTRY:-} ]] || echo " (make image REGISTRY=... fills in your registry)"):

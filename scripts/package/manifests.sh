@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # manifests.sh OUT: packages the chart as stowage-VERSION.tgz, and renders it into plain manifests for kubectl apply.
 #
-# REGISTRY   registry of the image, in the manifests and as the chart's default; empty: the container runtime's default
-# IMAGE_TAG  tag of the image, in the same places; empty: VERSION, the tag of a release
-# HELM       the helm program; default: helm in PATH, or else the helm that tests/tools/tools.sh provides
+# REGISTRY   The image's registry for the manifests and the chart. By default, the container runtime chooses it.
+# IMAGE_TAG  The image's tag for the manifests and the chart. The default is VERSION, the tag of a release.
+# HELM       The helm program. The default is helm in PATH, or else the one that tests/tools/tools.sh provides.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/common.sh

@@ -1,5 +1,5 @@
-// The verb `rebalance`. It shows the rebalancer's plan, its progress, and why the other nodes are
-// not emptied.
+// Implements `kubectl stowage rebalance`. It shows which nodes the rebalancer plans to empty, its
+// progress, and why it keeps the remaining nodes.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -183,7 +183,7 @@ class RebalanceCommand final : public Command {
     if (prices_.hasFile()) {
       const auto prices = prices_.of(snapshot->objects);
       if (!prices) return base::fail(prices.error());
-      // reprice() compares the price list with the original prices of these profiles.
+      // Keep the profiles with their own node prices, which reprice() compares with --prices.
       snapshot->profiles = config->profiles;
       // Plan with the user's prices only for a preview with --from or --config. Otherwise the plan
       // must match that of the installed scheduler, which uses its own prices.

@@ -1,5 +1,5 @@
-// Builds the short answer of --compare, which fits on one screen. It shows the saving, the
-// utilization, the actions and the command to run next. The functions are pure.
+// Builds the one-screen summary of `simulate --compare`: the estimated saving, the utilization, the
+// recommended actions and the command to run next. The functions are pure.
 #pragma once
 
 #include "cmd/kubectl-stowage/simulate/outline.h"

@@ -1,6 +1,7 @@
 // HookLimiter decides whether an agent may be called now. A hanging agent blocks a worker until the
-// hook's timeout, which a tenant can set to up to a minute. Namespaces whose agents are slow, or
-// recently were, may together use only a part of the workers, and each of them only a few. Slow
+// hook's timeout, which a tenant can set to up to a minute. A namespace is slow if one of its
+// agents has recently been slow. All slow namespaces share a limited number of workers, and each
+// also has a limit of its own. Slow
 // namespaces can therefore delay each other, but not other namespaces. Because any agent may hang,
 // the total number of calls is also limited, which keeps one worker free for groups without agents.
 //

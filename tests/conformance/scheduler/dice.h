@@ -1,4 +1,5 @@
-// Makes the random choices of a generator, reproducibly from one seed. Not thread safe.
+// Provides random values for generating test cases. The same seed always gives the same values. Not
+// thread safe.
 #pragma once
 
 #include <cstdint>

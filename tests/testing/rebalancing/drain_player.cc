@@ -65,8 +65,8 @@ class DrainPlayer {
   int next_ = 0;
   int last_change_ = 0;
   std::map<Symbol, std::string> states_;
-  // The UIDs of evicted pods that were their workload's last ready pod, and for which a running
-  // Stowage has not recorded a NotHeld event.
+  // The UIDs of pods whose eviction caused an outage while Stowage was running. A pod is removed
+  // from the set when Stowage reports that outage with a NotHeld event.
   std::set<Symbol> unreported_;
   DrainOutcome outcome_;
 };

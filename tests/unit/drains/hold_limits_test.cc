@@ -137,7 +137,7 @@ class KarpenterHolds : public Holds {
   const std::shared_ptr<kubeapi::NodeClaim> claim_ = std::make_shared<kubeapi::NodeClaim>();
 };
 
-TEST_F(KarpenterHolds, APendingPodWaitsLongerOnlyWhileANodeIsLaunching) {
+TEST_F(KarpenterHolds, AHoldForAPendingSurgePodIsExtendedOnlyWhileANodeIsLaunching) {
   EXPECT_EQ(heldFor(pending("web")), 10min);
   cluster.node_claims.pop_back();
   EXPECT_EQ(heldFor(pending("api")), 90s);
@@ -158,7 +158,7 @@ TEST_F(KarpenterHolds, AHoldEndsEarlyEnoughForTheNodeClaimsTerminationDeadline) 
   EXPECT_EQ(heldFor(pending("api")), 30s);
 }
 
-TEST_F(KarpenterHolds, ASpotNodeKeepsItsShortLimitUnlessTheRemovalIsVoluntary) {
+TEST_F(KarpenterHolds, AHoldOnASpotNodeIsExtendedOnlyIfTheRemovalIsVoluntary) {
   labelNode("cloud.google.com/gke-spot", "true");
   EXPECT_EQ(heldFor(pending("web")), 10min);
   claim_->conditions.clear();

@@ -40,7 +40,7 @@ TEST(EtcdSeeding, TheStoredPeerUrlIdentifiesThePodThatOwnsAVolume) {
   EXPECT_FALSE(own("other-0-1", "other-0-1.other-0-peers.ns.svc"));
 }
 
-TEST(EtcdSeeding, TheNewestCopySeedsOnceAllMembersAnswer) {
+TEST(EtcdSeeding, TheNewestCopiedVolumeIsChosenAsTheSeedAfterAllMembersAnswer) {
   EXPECT_EQ(automaticSeed(volumesOf({kBlank, kBlank, kCopied})), "db-2");
   EXPECT_EQ(automaticSeed(volumesOf({kCopied, kCopied, kCopied})), "db-0");
   EXPECT_EQ(automaticSeed(volumesOf({kCopied, volumeAt(kCopy, 8, 3), volumeAt(kCopy, 10)})),

@@ -178,8 +178,8 @@ TEST_F(ClaimRights, WithoutTheRightToReadStatefulSetsOnlyNewClaimsAreUsed) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// Such claims exist when a group is deleted with --cascade=orphan and created again, or is restored
-// from a backup.
+// A group finds the claims of an earlier group if it is restored from a backup, or is deleted with
+// --cascade=orphan and created again.
 TEST_F(ClaimRights, ClaimsOfAnEarlierGroupAreAdoptedWithTheirPods) {
   put(1, 3, deletesClaims());
   const std::string before = uidOf("db-0-1");

@@ -1,6 +1,5 @@
 // Tests the switchover, leave, join and health gate hooks, which the operator calls around
-// disruptions. It calls them over HTTP, where the test scripts the answers, or through pod
-// annotations.
+// disruptions. It calls them over HTTP or through pod annotations. The tests supply the answers.
 #include <gmock/gmock.h>
 
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"
@@ -34,7 +33,7 @@ TEST_F(MemberHooksTest, TheLeaderIsReplacedOnlyAfterItHasSwitchedOver) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-// `kubectl stowage replace` sets this annotation.
+// The test sets the annotation stowage.dev/replace, as `kubectl stowage replace` does.
 TEST_F(MemberHooksTest, ALeaderSwitchesOverBeforeARequestedReplacement) {
   Json spec = hook({}, "switchover", "HTTP");
   form(spec);

@@ -193,7 +193,7 @@ TEST_F(OneByOne, ASecondBadTemplateIsRolledBack) {
   EXPECT_EQ(condition("Progressing"), "False/RolledBack");
 }
 
-TEST_F(OneByOne, AGoodTemplateEndsAnOutageWithOnFailureRollback) {
+TEST_F(OneByOne, AFixedTemplateEndsAnOutageIfAutomaticRollbackIsEnabled) {
   const Json back = {{"onFailure", "Rollback"}};
   put(1, 3, withRollout("example.test/db:1", back));
   clock.advance(minutes(5));
@@ -262,7 +262,7 @@ TEST_F(OneByOne, ABadUpdateDuringAnOutageIsRolledBack) {
   expectToGoBackInAnOutage("example.test/db:bad");
 }
 
-TEST_F(OneByOne, TheOnlyPartitionedMemberKeepsItsRevisionInAGroupThatIsCreatedAgain) {
+TEST_F(OneByOne, TheOnlyMemberBelowThePartitionKeepsItsRevisionInARecreatedGroup) {
   put(1, 3);
   const std::string old = revisionOf("db-0-0");
   clock.advance(minutes(5));
@@ -312,7 +312,7 @@ TEST_F(OneByOne, ALabelThatMayEndAnOutageIsNotRolledBack) {
   EXPECT_NE(condition("Progressing"), "False/RolledBack");
 }
 
-TEST_F(OneByOne, AMemberThatNeverHadANodeDoesNotRollBackAGoodTemplate) {
+TEST_F(OneByOne, AMemberThatWasNeverScheduledDoesNotCauseARollback) {
   const Json back = {{"onFailure", "Rollback"}};
   put(1, 1, withRollout("example.test/db:1", back));
   unschedulable = {"db-0-1", "db-0-2"};
