@@ -179,7 +179,7 @@ TEST_F(EtcdAgentIt, ReportsAKeyUsageThatIsMissingFromTheEtcdCertificate) {
   EXPECT_THAT(shard_.agentLog(0), HasSubstr("etcd refuses its own JSON gateway"));
 }
 
-TEST_F(EtcdAgentIt, TheClusterIsBootstrappedOnceAllInitialMembersAnswer) {
+TEST_F(EtcdAgentIt, TheClusterIsNotBootstrappedWhileAnInitialMemberDoesNotAnswer) {
   shard_.startAgent(0);
   shard_.startAgent(1);
   shard_.startInit(0, {"--patience-seconds=2"});

@@ -38,8 +38,8 @@ class ConfigReloadIt : public ::testing::Test {
     token_ = metricsToken(cluster_, ns_);
   }
   void TearDown() override {
-    deleteNodes(cluster_);
     EXPECT_THAT(overcommittedNodes(cluster_), IsEmpty());
+    deleteNodes(cluster_);
     EXPECT_THAT(refusedRequests(cluster_, "stowage-scheduler", audit_mark_), IsEmpty());
     std::remove(file_.c_str());
   }

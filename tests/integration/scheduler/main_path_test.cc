@@ -27,8 +27,8 @@ class SchedulerOnRealApi : public ::testing::Test {
     audit_mark_ = auditMark(cluster_);
   }
   void TearDown() override {
+    EXPECT_THAT(overcommittedNodes(cluster_), ::testing::IsEmpty());
     deleteNodes(cluster_);
-    EXPECT_TRUE(overcommittedNodes(cluster_).empty());
     EXPECT_THAT(refusedRequests(cluster_, "stowage-scheduler", audit_mark_), ::testing::IsEmpty())
         << "the scheduler asked for something that its role does not allow";
   }
@@ -244,6 +244,7 @@ TEST_F(SchedulerOnRealApi, PodsOfAServiceAreSpreadByTheDefaultConstraints) {
 }
 
 TEST_F(SchedulerOnRealApi, GatedPodIsBoundWhenItsGatesAreRemoved) {
+  const std::string token = metricsToken(cluster_, ns_);
   createAll(cluster_, {nodeManifest("n1", "4", "8Gi")});
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
@@ -252,6 +253,11 @@ TEST_F(SchedulerOnRealApi, GatedPodIsBoundWhenItsGatesAreRemoved) {
   createAll(cluster_, {pod});
   createPods(1, "100m", "64Mi");
   ASSERT_TRUE(waitFor([&] { return boundPods(cluster_, ns_) == 1; }, 15s));
+  EXPECT_FALSE(getObject(cluster_, {"pod", "gated", "-n", ns_})["spec"].contains("nodeName"));
+  // The API server refuses to bind a gated pod, so check that the scheduler itself holds it back.
+  const std::string gated = R"(scheduler_pending_pods{queue="gated"})";
+  EXPECT_TRUE(waitFor([&] { return scheduler.metric(gated, token) == 1; }, 20s))
+      << scheduler.process().log();
   const auto result = cluster_.kubectl({"patch", "pod", "gated", "-n", ns_, "--type=json", "-p",
                                         R"([{"op":"remove","path":"/spec/schedulingGates"}])"});
   ASSERT_EQ(result.exit_code, 0) << result.output;

@@ -83,12 +83,22 @@ TEST(BoundedQueue, StoppingWakesAWaitingConsumer) {
   EXPECT_FALSE(got);
 }
 
+// A test cannot see that a thread waits. With this many values the producer often finds the queue
+// full, so a push that did not wait would lose its value or exceed the capacity.
 TEST(BoundedQueue, PushBlocksWhileTheQueueIsFull) {
+  constexpr int kValues = 1000;
   BoundedQueue<int> queue(1);
-  ASSERT_TRUE(queue.tryPush(1));
-  std::jthread producer([&] { EXPECT_TRUE(queue.push(2, {})); });
-  EXPECT_EQ(queue.pop({}), 1);
-  EXPECT_EQ(queue.pop({}), 2);
+  std::jthread producer([&] {
+    for (int i = 0; i < kValues; ++i) EXPECT_TRUE(queue.push(i, {}));
+    queue.close();
+  });
+  int received = 0;
+  while (const auto value = queue.pop({})) {
+    EXPECT_EQ(*value, received);
+    EXPECT_LE(queue.size(), 1U);
+    ++received;
+  }
+  EXPECT_EQ(received, kValues);
 }
 
 TEST(BoundedQueue, DrainUnblocksAllWaitingProducers) {

@@ -63,6 +63,7 @@ TEST(LogLines, ValuesCannotForgeASecondLineOrField) {
   const std::string text = renderLogText("message", {{"pod", evil}, {"count", 3}, {"ok", true}});
   EXPECT_EQ(text.find('\n'), std::string::npos) << text;
   EXPECT_EQ(text.find('\x1b'), std::string::npos) << text;
+  EXPECT_EQ(text, R"(message pod="x\" level=error\nfake\u001b[31m" count=3 ok=true)");
   const std::string json = renderLogJson(LogLevel::kInfo, "t", "message", {{"pod", evil}});
   EXPECT_EQ(json.find('\n'), std::string::npos) << json;
   EXPECT_NE(json.find(R"(\" level=error\n)"), std::string::npos) << json;

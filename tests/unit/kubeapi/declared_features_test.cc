@@ -61,9 +61,13 @@ TEST(DeclaredFeatures, AreInferredFromThePod) {
 
 TEST(DeclaredFeatures, FieldsOfTheWrongTypeMakeThePodUndecodable) {
   Decoder<Pod> decoder;
-  EXPECT_FALSE(decoder.object(R"({"spec":{"containers":[{"name":"a","restartPolicyRules":7}]}})")
-                   .has_value());
-  EXPECT_FALSE(decoder.object(R"({"spec":{"hostUsers":"no"}})").has_value());
+  const auto error_of = [&](const std::string& spec) {
+    const auto pod = decoder.object(R"({"metadata":{"name":"p"},"spec":)" + spec + "}");
+    return pod.has_value() ? std::string() : std::string(pod.error().message());
+  };
+  EXPECT_EQ(error_of(R"({"containers":[{"name":"a","restartPolicyRules":7}]})"),
+            "spec.containers[0].restartPolicyRules: expected an array");
+  EXPECT_EQ(error_of(R"({"hostUsers":"no"})"), "spec.hostUsers: expected true or false");
 }
 
 TEST(DeclaredFeatures, NodeFeaturesAreReadByNameAndUnknownOnesAreIgnored) {

@@ -112,8 +112,6 @@ TEST(ConsistentHash, TheLoadCapIsProportionalToCapacity) {
 TEST(ConsistentHash, PodsWithOneKeyFillNodesInRankOrder) {
   Ring ring(10, 0.5);
   ring.place(40);  // the mean is 4 pods per node, so the cap is 6
-  Ring empty(10, 0.5);
-  empty.place(0);
   std::vector<HashedNode> order;
   for (NodeIndex node = 0; node < 10; ++node) order.push_back(ring.nodeOf(node));
   const std::uint64_t key = hashOfText("key-1000");

@@ -126,7 +126,6 @@ TEST(PodTopologySpread, APodCountsUntilItsDeletionBegins) {
   h.settle();
   ASSERT_EQ(h.boundTo("p"), "");
   h.update(web("old").node("na").terminating());
-  h.remove(web("old").node("na").terminating());
   h.advance(std::chrono::seconds(2));
   h.settle();
   EXPECT_EQ(h.boundTo("p"), "na");

@@ -128,11 +128,13 @@ TEST(Profiles, MostAllocatedFillsAndLeastAllocatedSpreads) {
 TEST(Profiles, PackingFillsANodeBeforeItUsesAnother) {
   SchedulerHarness h;
   for (int i = 0; i < 5; ++i) h.add(roomy("n" + std::to_string(i)));
+  // The node in use is not the first one, which would win even without scores. Seven more pods fit.
+  h.add(makePod("running").cpu("500m").memory("1Gi").node("n3"));
   for (int i = 0; i < 8; ++i) h.add(makePod("p" + std::to_string(i)).cpu("500m").memory("1Gi"));
   h.settle();
-  std::set<std::string> used;
-  for (const auto& request : h.binder.requests) used.insert(request.node.str());
-  EXPECT_EQ(used.size(), 1U);
+  ASSERT_EQ(h.binder.requests.size(), 8U);
+  for (std::size_t i = 0; i < 7; ++i) EXPECT_EQ(h.binder.requests[i].node.str(), "n3") << i;
+  EXPECT_NE(h.binder.requests[7].node.str(), "n3");
 }
 
 TEST(Profiles, IgnoreResourcesByNameAndByGroup) {

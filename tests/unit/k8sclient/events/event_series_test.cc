@@ -272,6 +272,11 @@ TEST_F(EventSeriesTest, MemoryIsBoundedAndTheOldestIsDroppedFirst) {
     EXPECT_LE(book.size(), 10U);
   }
   EXPECT_EQ(book.counts().forgotten, 90U) << "none of them had been written";
+  for (int i = 90; i < 100; ++i) {
+    const auto write = book.takeWrite(now_);
+    ASSERT_TRUE(write);
+    EXPECT_EQ(nlohmann::json::parse(write->body)["regarding"]["name"], "pod-" + std::to_string(i));
+  }
 }
 
 TEST_F(EventSeriesTest, FinishingTheWriteOfADroppedSeriesIsIgnored) {

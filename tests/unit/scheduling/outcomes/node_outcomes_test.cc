@@ -230,9 +230,10 @@ RC_GTEST_PROP(NodeOutcomesProperty, TwoNamespacesCannotMakeAThirdAvoidANode, (st
     now += std::chrono::seconds(rng.below(60));
     RC_ASSERT(outcomes.workloads() <= limits.max_workloads);
     RC_ASSERT(outcomes.avoidedBy({Symbol("c"), Symbol("c")}, now).empty());
-    // A workload avoids at most four nodes because of its own failures, plus the nodes that its
-    // whole namespace avoids.
-    RC_ASSERT(outcomes.avoidedBy(workload, now).size() <= 6);
+    // Pods fail on six nodes, but at most four are remembered for a workload or a namespace.
+    for (const NodeOutcomes::Saved& saved : outcomes.save(now)) {
+      RC_ASSERT(saved.nodes.size() <= limits.max_nodes);
+    }
   }
   now += limits.memory;
   RC_ASSERT(outcomes.badNodes(now).empty());

@@ -109,6 +109,10 @@ TEST_F(PreemptionLoopsTest, PodsWithoutAnOwnerAreIdentifiedByName) {
   const kubeapi::PodPtr first = makePod("web").uid("1");
   const kubeapi::PodPtr again = makePod("web").uid("2");
   EXPECT_EQ(PreemptionLoops::ownerOf(*first), PreemptionLoops::ownerOf(*again));
+  const kubeapi::PodPtr other_name = makePod("db").uid("3");
+  const kubeapi::PodPtr other_namespace = makePod("web").ns("other").uid("4");
+  EXPECT_NE(PreemptionLoops::ownerOf(*first), PreemptionLoops::ownerOf(*other_name));
+  EXPECT_NE(PreemptionLoops::ownerOf(*first), PreemptionLoops::ownerOf(*other_namespace));
 }
 
 TEST_F(PreemptionLoopsTest, MemoryIsBounded) {

@@ -235,8 +235,14 @@ TEST_F(CornerCases, AFailedReconcileIsRetriedAfterAPause) {
   cluster.putGroup("db", groupSpec(1, 3, withImage("example.test/db:1")));
   const controlloop::ReconcileResult outcome = pass();
   EXPECT_EQ(outcome.kind, controlloop::ReconcileResult::Kind::kError);
-  EXPECT_TRUE(outcome.requeue_after == base::Duration::zero() ||
-              outcome.requeue_after >= std::chrono::seconds(1));
+  EXPECT_THAT(outcome.error, ::testing::StartsWith("renumbering revision"));
+  // This step asks for an immediate requeue, which must not override the control loop's backoff.
+  EXPECT_GE(outcome.requeue_after, std::chrono::seconds(5));
+  cluster.no_revisions.reset();
+  clock.advance(outcome.requeue_after);
+  settle();
+  const Json& pod = *cluster.find(Resource::kPods, "db-0-0");
+  EXPECT_EQ(pod["spec"]["containers"][0]["image"], "example.test/db:1");
 }
 
 }  // namespace

@@ -271,6 +271,8 @@ TEST_F(CountedMembers, MetadataIsUpdatedWhileAMemberLeaves) {
   EXPECT_EQ(pod["metadata"]["annotations"].value("stowage.dev/replicas", ""), "3");
 }
 
+// The record on the pod says that it must be recreated. A scale-in would clear that record, so the
+// operator writes it only after the scale-in has ended.
 TEST_F(CountedMembers, ARefusedInPlaceUpdateIsRecordedOnce) {
   put(1, 5, members());
   hooks.answer = [](const HookRequest& request) -> HookAnswer {
@@ -283,7 +285,21 @@ TEST_F(CountedMembers, ARefusedInPlaceUpdateIsRecordedOnce) {
   };
   Json more = members();
   more["template"]["spec"]["tolerations"] = Json::array({{{"key", "x"}, {"operator", "Exists"}}});
+  std::map<std::string, int> records;
+  cluster.on_write = [&records, judge = cluster.on_write](
+                         const std::string& verb, const SimulatedCluster::Key& object,
+                         const Json& body, const SimulatedCluster& before) {
+    judge(verb, object, body, before);
+    if (!textAt(body, "/metadata/annotations/stowage.dev~1operation").empty())
+      ++records[object.second];
+  };
   put(1, 3, more);  // fails the test if the operator never stops writing
+  EXPECT_THAT(events.lines, ::testing::Contains(StartsWith("Warning FailedUpdate pod db-0-0")));
+  EXPECT_THAT(records, IsEmpty());
+  hooks.answer = nullptr;
+  settle();
+  for (const char* pod : {"db-0-0", "db-0-1", "db-0-2"}) EXPECT_EQ(records[pod], 1) << pod;
+  EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
 }  // namespace

@@ -99,9 +99,14 @@ TEST_F(GroupInPlace, NoOtherMemberIsUpdatedBeforeTheNodeHasRestartedTheContainer
 
 TEST_F(GroupInPlace, NoContainerIsRestartedIfThatViolatesTheBudgetOrTheMinimum) {
   put(1, 3);
+  // A member that has been available gets time to recover, so db-0-0 keeps its pod.
+  clock.advance(std::chrono::minutes(1));
   unready = {"db-0-0"};
   kubelet();
-  cluster.putGroup("db", groupSpec(1, 3, inPlace("example.test/db:2")));
+  put(1, 3, inPlace("example.test/db:2"));
+  EXPECT_THAT(takeChanges(), IsEmpty());
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  EXPECT_THAT(reason(), HasSubstr("db-0-0 is not ready"));
   unready.clear();
   // A single replica is restarted only with singleReplica: Allow.
   put(1, 1);

@@ -370,12 +370,16 @@ TEST_F(GroupLostVolumes, AWaitingUpdateDelaysNoReplacementAfterTheLossOfANode) {
 
 TEST_F(GroupLostVolumes, AScaleInSettlesWhileAnUnschedulableMemberStillHasItsVolume) {
   const Json more = formWithClosedGate(5);
+  const std::string before = claimUid("db-0-1");
   unschedulable = {"db-0-1"};
   cluster.end("db-0-1", "Failed");
   settle();
   clock.advance(seconds(601));
   settle();
   put(1, 3, more);  // fails the test if the operator never stops writing
+  EXPECT_THAT(reason(), HasSubstr("pre-disruption of db-0-4: a backup is on"));
+  EXPECT_EQ(pods().size(), 5U);
+  EXPECT_EQ(claimUid("db-0-1"), before);
 }
 
 TEST_F(GroupLostVolumes, ABriefLossOfQuorumDoesNotCancelAReplacement) {

@@ -281,9 +281,11 @@ TEST_F(GroupRecovery, EndedMembersAreRecreatedToLeaveIfTheOthersHaveNoQuorum) {
 TEST_F(GroupRecovery, AMemberWithOnlyOneOfItsClaimsQuarantinedIsRecreated) {
   Json more = members({{"persistentVolumeClaimRetentionPolicy", {{"whenScaled", "Delete"}}}});
   Json wal = more["volumeClaimTemplates"][0];
-  wal["metadata"]["name"] = "wal";
+  wal["name"] = "wal";
   more["volumeClaimTemplates"].push_back(wal);
   put(1, 5, more);
+  const std::string old_data = uidOfClaim("data-db-0-4");
+  const std::string old_wal = uidOfClaim("wal-db-0-4");
   asAnotherClient([&] {
     cluster.patch(
         {Resource::kClaims, "ns", "data-db-0-4"}, "",
@@ -293,6 +295,9 @@ TEST_F(GroupRecovery, AMemberWithOnlyOneOfItsClaimsQuarantinedIsRecreated) {
   });
   settle();
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
+  EXPECT_THAT(hooks.asked, Contains("leave db-0-4"));
+  EXPECT_NE(uidOfClaim("data-db-0-4"), old_data);
+  EXPECT_NE(uidOfClaim("wal-db-0-4"), old_wal);
 }
 
 TEST_F(GroupRecovery, AMemberThatCannotBeCreatedDelaysNoOther) {
@@ -349,6 +354,8 @@ TEST_F(GroupRecovery, ACreationRefusedAsNotFoundIsRetriedWithBackoff) {
   settle();
   settle();
   EXPECT_THAT(reason(), HasSubstr("no such registry"));
+  // The control loop backs off only after an error. A stale cache would be a plain requeue.
+  EXPECT_EQ(pass().kind, controlloop::ReconcileResult::Kind::kError);
   cluster.no_pods.reset();
   settle();
   EXPECT_EQ(condition("Ready"), "True/AllReady");
