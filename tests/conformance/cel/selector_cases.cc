@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 #include <random>
+#include <utility>
 #include <vector>
 
 #include "conformance/apimachinery_oracle.h"
@@ -23,7 +24,7 @@ const std::map<char, std::string_view> kGrammar = {
     {'^',
      "$B;$B;$B;$B;$B;$B;$B && $B;$B || $B;$=$S];$=$S];$=string($I)];$=string($I)];"
      "$=string($U)];$=string($D)];$=$W.join('|')];$=$L.map(x, string(x)).join('|')];"
-     "$=string($c.asApproximateFloat())];$B $& $B $& $B ? $B : $B ? $a : $b"},
+     "$=string($%.asApproximateFloat())];$B $& $B $& $B ? $B : $B ? $a : $b"},
     {'=', "{'': true}['=' + "},
     {'&', "&&;||"},
     {'<', "==;!=;<;<=;>;>="},
@@ -52,7 +53,7 @@ const std::map<char, std::string_view> kGrammar = {
      "$S.matches('$R' + '$e');$A.matches($A);$Q.$g($Q);$V.$g($V);$A.$g($x);isQuantity($S);"
      "isQuantity('$k$j');isSemver('$y');isSemver('$y', $B);$c.isInteger();$O.hasValue();"
      "bool($A);bool('' + $S);$L.$f(x, x $< $I);$L.$f(x, 6 / x > $I);[$A, $A, $A].$f(x, x);"
-     "$W.$f(x, $W.$f(y, x $< y));$@.$f(k, k < 'i');$a.$f(x, $B);"
+     "$W.$f(x, $W.$f(y, x $< y));$@.$f(k, k < 'i');$*.$f(x, $B);"
      "device.attributes.$f(d, '$n' in device.attributes[d]);"
      "cel.bind(g, $@, g.$n $< $A $& has(g.$n));cel.bind(x, $A, $B $& x $~ $A);"
      "(type($x) $~ $t);optional.ofNonZeroValue($x).hasValue();($I $+ $I $+ $I $< $I);"
@@ -84,7 +85,7 @@ const std::map<char, std::string_view> kGrammar = {
     {'d', "0.0;-0.0;1.0;2.0;.5;-2.5;1e3;1E-5;123456.7;1e+21;1e308;9223372036854775808.0"},
     {'D',
      "($D + $D);($D - $D);($D * $D);($D / $D);-($D);double($I);double($U);double('' + $S);"
-     "double($A);$c.asApproximateFloat()"},
+     "double($A);$%.asApproximateFloat()"},
     {'2',
      ";a;a;b;A100;Tesla T4;1g.5gb;a,b,,a;,;aaa;é;größe 日本; a ;1;-7;+3;1.5;1e3;inf;NaN;"
      "0x10;0x1p4;1_0;true;F;40Gi;1.2.3;model;gpu.io"},
@@ -119,11 +120,11 @@ const std::map<char, std::string_view> kGrammar = {
     {'5', ";;;m;n;k;M;G;Ki;Mi;Gi;Gi;Ti;Ei;e3;e-2"},
     {'j', ";;;i;B;.; "},
     {'q', "quantity('$k');device.capacity[$h].memory;device.capacity[device.driver]['memory']"},
-    {'Q', "$q;$q;$Q.add($Q);$Q.sub($Q);$Q.add($I);$Q.sub($I);quantity($S);quantity('$k$j')"},
+    {'Q', "$q;$q;$Q.add($Q);$Q.sub($Q);$Q.add($I);$Q.sub($-);quantity($S);quantity('$k$j')"},
     // These quantities are never compared, because upstream's comparison can change how a quantity
     // is stored.
     {'c', "$6;$6;$6.add($6);$6.sub($6);$6.add($1)"},
-    {'6', "quantity('$k');device.capacity[$h].cores"},
+    {'6', "quantity('$0');device.capacity[$h].cores"},
     {'z', "1.$7.$7;$7.$7.$7;1.0.0-$8;1.0.0-$8.$8;1.0.0;1.0.0+$8;1.$7.0-$8+$8.01"},
     {'7', "0;1;2;10"},
     {'8', "alpha;rc-1;2;10;B"},
@@ -131,11 +132,29 @@ const std::map<char, std::string_view> kGrammar = {
     {'9', "0;1;2;01;00;;x;0-a;a_b;18446744073709551616"},
     {'v', "semver('$z');$@.version"},
     {'V', "$v;$v;semver('$y');semver('$y', $B);semver($S);$a"},
+    // These rules exist so that kRulesSince138 can replace them.
+    {'0', "$k"},
+    {'%', "$c"},
+    {'-', "$I"},
+    {'*', "$a"},
 };
 
-// lib/cel follows 1.37, and 1.38 has changed corner cases of these expressions. They are listed in
-// docs/reference/device-selectors.md.
-constexpr std::array kChangedIn138 = {"$c.", "$Q.sub($I)", "$a.$f(", "$@ $~ $@"};
+// lib/cel follows Kubernetes 1.37. These rules leave out the values for which 1.38 gives other
+// results, so that every function is still compared. tests/conformance/README.md lists the changes.
+const std::map<char, std::string_view> kRulesSince138 = {
+    // No quantity is written with 19 digits.
+    {'0', "$4$_;$4$_;$4$_;$4$_;80Ti;1.5Ti;1Ei"},
+    {'_', ";;;m;n;k;M;G;Ki;Mi;Gi;Gi;e3;e-2"},
+    // A quantity is converted to a float only if that needs no rounding.
+    {'%', "quantity('$#');quantity('$#').add($7);quantity('$#').sub(quantity('$#'))"},
+    {'#', "0;1;80;-3;1024;123456789;40k;1.5k;0.25M;80G;1e3;1Ki;40Mi;80Gi;2Ti"},
+    // The smallest int is not subtracted from a quantity.
+    {'-', "cel.bind(n, $I, n == -9223372036854775808 ? 0 : n)"},
+    // A macro does not iterate over an empty string.
+    {'*', "cel.bind(s, $a, s == '' ? dyn('a') : s)"},
+};
+
+constexpr std::string_view kDomainComparison = "($@ $~ $@)";
 
 class SelectorMaker {
  public:
@@ -165,15 +184,14 @@ class SelectorMaker {
 
   std::string rule(char name, int depth) {
     if (name >= 'A' && name <= 'Z' && (--depth < 0 || below(8) == 0)) name += 'a' - 'A';
-    std::string_view rest = kGrammar.at(name);
+    const bool is_replaced = minor_ >= 38 && kRulesSince138.contains(name);
+    std::string_view rest = (is_replaced ? kRulesSince138 : kGrammar).at(name);
     for (std::size_t skip = below(std::ranges::count(rest, ';') + 1); skip > 0; --skip) {
       rest.remove_prefix(rest.find(';') + 1);
     }
     rest = rest.substr(0, rest.find(';'));
-    const auto is_used = [&](const char* text) {
-      return rest.find(text) != std::string_view::npos;
-    };
-    if (minor_ >= 38 && std::ranges::any_of(kChangedIn138, is_used)) return rule(name, depth);
+    // Since 1.38, comparing two domains can fail if an attribute has another type in each of them.
+    if (minor_ >= 38 && rest == kDomainComparison) mixes_types_ = false;
     return expand(rest, depth);
   }
 
@@ -193,7 +211,8 @@ class SelectorMaker {
     };
     for (std::size_t i = 0; i < names.size(); ++i) {
       if (below(20) == 0) continue;
-      const std::size_t type = i == types.size() || below(20) == 0 ? below(types.size()) : i;
+      const bool has_random_type = mixes_types_ && (i == types.size() || below(20) == 0);
+      const std::size_t type = has_random_type ? below(types.size()) : i % types.size();
       const auto value = add_value(prefix + names[i], type, "");
       made_.device.attributes.push_back({prefix + names[i], value.type, value.number, value.text});
     }
@@ -203,9 +222,9 @@ class SelectorMaker {
         list.items.push_back(add_value(list.name.str(), type, "s"));
       made_.device.attributes.push_back(list);
     }
-    for (const char* name : {"memory", "cores"}) {
+    for (const auto& [name, amount] : {std::pair{"memory", "$k"}, {"cores", "$0"}}) {
       if (below(20) == 0) continue;
-      const std::string text = expand("$k");
+      const std::string text = expand(amount);
       made_.device.capacity.push_back({prefix + name, *kubeapi::Quantity::parse(text), {}});
       words_.insert(words_.end(), {"capacity", prefix + name, text});
     }
@@ -213,6 +232,7 @@ class SelectorMaker {
 
   std::mt19937_64 random_;
   int minor_;
+  bool mixes_types_ = true;
   SelectorCase made_;
   std::vector<std::string> words_;
 };

@@ -46,6 +46,18 @@ class Case(unittest.TestCase):
         """True for Stowage."""
         return self.differs(deviation, kube=False, stowage=True)
 
+    def by_version(self, *, until_137, since_138):
+        """Returns since_138 only for kube-scheduler 1.38 and newer. README.md lists the changes of that version."""
+        return since_138 if self.side.is_kube_138 else until_137
+
+    def too_few(self, minimum, *, placed, untried):
+        """Returns a pattern for the message about a trial in which one member did not fit."""
+        return self.by_version(
+            until_137=rf"minCount \({minimum}\) cannot be satisfied: {placed} scheduled, {untried} remaining",
+            since_138=rf"scheduling policy's minimum threshold \({minimum}\) cannot be satisfied: "
+            f"{placed} scheduled, 1 unschedulable, {untried} not-evaluated",
+        )
+
     # Steps
 
     def enter_new_namespace(self):
@@ -201,6 +213,11 @@ class Case(unittest.TestCase):
         self.until(
             f"{names}: {wanted}", lambda: all(re.fullmatch(wanted, summary(condition(pod))) for pod in self.each(names))
         )
+
+    def pending_for_lack_of_cpu(self, names):
+        """The members that did not fail themselves get a message about their group."""
+        of_group = self.by_version(until_137="minCount", since_138='parent pod group "." is unschedulable')
+        self.pending(names, f".*({of_group}|Insufficient cpu).*")
 
     def group_says(self, name, pattern):
         self.until(f"PodGroup {name}: {pattern}", lambda: re.fullmatch(pattern, summary(self.group_condition(name))))

@@ -4,28 +4,40 @@ from case import Case
 from harness import MERGE
 
 SAME = "all pods in a single pod group should have the same "
+SAME_IN_HIERARCHY = "all pods in a pod group hierarchy should have the same "
 GATE = [{"name": "example.test/hold"}]
 
 
 class Membership(Case):
+    def priority_error(self):
+        return self.by_version(
+            until_137=SAME + "priority as the pod group's priority, got 1000 and 0",
+            since_138=SAME_IN_HIERARCHY
+            + rf"""priority as the root pod group's priority, got 1000 \("g-."\) and 0 \("podgroup/{self.namespace}/g"\)""",
+        )
+
     def test_01_members_need_the_priority_of_their_group(self):
         self.pods("g-0 g-1", priority="high")
         self.group("g", 2)
-        message = SAME + "priority as the pod group's priority, got 1000 and 0"
-        self.pending("g-0 g-1", message, "SchedulerError")
-        self.group_says("g", f"False SchedulerError: {message}")
+        self.pending("g-0 g-1", self.priority_error(), "SchedulerError")
+        reason = self.by_version(until_137="SchedulerError", since_138="PodGroupError")
+        self.group_says("g", f"False {reason}: {self.priority_error()}")
 
     def test_02_a_running_member_of_another_priority_blocks_the_others(self):
         self.pods("g-0", nodeName="a1", priority="high")
         self.pods("g-1")
         self.group("g", 2)
-        self.pending("g-1", SAME + "priority as the pod group's priority, got 1000 and 0", "SchedulerError")
+        self.pending("g-1", self.priority_error(), "SchedulerError")
 
     def test_02_a_running_member_of_another_scheduler_blocks_the_others(self):
         self.pods("g-0", nodeName="a1", schedulerName="other")
         self.pods("g-1")
         self.group("g", 2)
-        self.pending("g-1", SAME + '.spec.schedulerName set, got: "other" and "tested"', "SchedulerError")
+        message = self.by_version(
+            until_137=SAME + '.spec.schedulerName set, got: "other" and "tested"',
+            since_138=SAME_IN_HIERARCHY + r'.spec.schedulerName set, got: "other" \("g-0"\) and "tested" \("g-1"\)',
+        )
+        self.pending("g-1", message, "SchedulerError")
 
     def test_03_running_members_count(self):
         self.pods("g-0 g-1 g-2")
@@ -122,7 +134,7 @@ class Membership(Case):
         self.set_min_count("g", 5)
         self.incomplete("g-0 g-1 g-2")
         self.set_min_count("g", 3)
-        self.group_says("g", r"False Unschedulable: minCount \(3\) .*")
+        self.group_says("g", f"False Unschedulable: {self.too_few(3, placed=2, untried=0)}.*")
         self.set_min_count("g", 2)
         self.bound("g-0 g-1")
 

@@ -34,7 +34,7 @@ class Trial(Case):
         self.pods("g-0", among="a1", ports=[80], claim="member")
         self.pods("g-1", cores=5)
         self.group("g", 2)
-        self.group_says("g", "False Unschedulable: .* 1 scheduled, 0 remaining.*")
+        self.group_says("g", f"False Unschedulable: {self.too_few(2, placed=1, untried=0)}.*")
         self.pods("single", among="a1", ports=[80], claim="single")
         self.assertEqual(
             self.until("the volume is taken", lambda: self.api.must("GET", volume)["spec"].get("claimRef"))["name"],
@@ -46,7 +46,7 @@ class Trial(Case):
     def second_member_fails(self, why):
         self.group("g", 2)
         self.pending("g-1", f".*{why}.*")
-        self.group_says("g", "False Unschedulable: .* 1 scheduled, 0 remaining.*")
+        self.group_says("g", f"False Unschedulable: {self.too_few(2, placed=1, untried=0)}.*")
         self.unbound("g-0 g-1")
 
     def test_20_members_see_each_others_host_ports(self):
@@ -188,22 +188,20 @@ class Topology(Case):
         self.pending("g-0 g-1")
         start = self.differs(
             "the message names the best domain",
-            kube="pod group is unschedulable, 0/2 placements are available, first placement status",
+            kube=self.by_version(until_137="pod group is unschedulable, ", since_138="")
+            + "0/2 placements are available, first placement status",
             stowage="0/2 placements are available, best placement rack=a",
         )
-        self.group_says(
-            "g", rf"False Unschedulable: {start}: minCount \(2\) cannot be satisfied: 0 scheduled, 1 remaining.*"
-        )
+        self.group_says("g", f"False Unschedulable: {start}: {self.too_few(2, placed=0, untried=1)}.*")
 
     def test_32_a_member_on_a_node_without_the_label_is_an_error(self):
         self.pods("g-0", nodeName="x")
         self.pods("g-1")
         self.group("g", 2, schedulingConstraints=ONE_RACK)
-        self.pending(
-            "g-1",
-            ".*cannot determine domain for already scheduled pods: no topology domain found for pod .*g-0.*",
-            "SchedulerError",
-        )
+        cause = ".*cannot determine domain for already scheduled pods: no topology domain found for pod .*g-0.*"
+        message = self.by_version(until_137=cause, since_138='parent pod group "g" encountered an error')
+        self.pending("g-1", message, "SchedulerError")
+        self.group_says("g", f"False SchedulerError: {cause}")
 
     def test_32_a_running_member_fixes_the_domain(self):
         self.pods("g-0", nodeName="b1")

@@ -7,7 +7,6 @@ tests/integration/pod_group_cases/pod_group_cases_test.py BUILD [kube-scheduler|
 
 import contextlib
 import pathlib
-import re
 import subprocess
 import sys
 import unittest
@@ -15,7 +14,7 @@ import unittest
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
 from case import Case
 from harness import run
-from side import CONTROLPLANE, SCHEDULERS, Side
+from side import CONTROLPLANE, SCHEDULERS, Side, kubernetes_minor
 
 CASES = ["membership", "placement", "preemption", "reports"]
 
@@ -42,10 +41,7 @@ def run_both(build="build/dev"):
 
 if __name__ == "__main__":
     run(CONTROLPLANE, "build")
-    minor = int(re.search(r"v1\.(\d+)", run(CONTROLPLANE, "describe"))[1])
-    if minor > 37 and sys.argv[2:3] != ["stowage"]:
-        sys.exit("The cases describe kube-scheduler 1.37. Set K8S=1.37.3, or add the argument stowage.")
-    if minor < 37:
+    if kubernetes_minor() < 37:
         print("[  SKIPPED ] Kubernetes serves these PodGroups since 1.37.")
         sys.exit()
     sys.exit(not (run_side if len(sys.argv) > 2 else run_both)(*sys.argv[1:]))

@@ -50,7 +50,8 @@ class Preemption(Case):
         self.pods("g-0 g-1", cores=2, among="a1 a2", prefers="a2", priority="high")
         self.group("g", 2, priority="high")
         self.bound("g-0 g-1")
-        victim, other = self.differs("chooses victims member by member", kube=("mid", "low"), stowage=("low", "mid"))
+        upstream = self.by_version(until_137=("mid", "low"), since_138=("low", "mid"))
+        victim, other = self.differs("chooses victims member by member", kube=upstream, stowage=("low", "mid"))
         self.evicted(victim, spared=other)
 
     def test_27_equal_groups_neither_preempt_nor_block_each_other(self):
@@ -60,7 +61,7 @@ class Preemption(Case):
         groups = {"g-0 g-1 g-2", "h-0 h-1 h-2"}
         (first,) = self.until("one group runs", lambda: [members for members in groups if all(self.nodes(members))])
         (second,) = groups - {first}
-        self.pending(second, ".*(minCount|Insufficient cpu).*")
+        self.pending_for_lack_of_cpu(second)
         self.spared(first)
         self.delete(first)
         self.bound(second)
@@ -128,7 +129,8 @@ class Preemption(Case):
         self.group("g", 2, priority="high")
         self.until("the second preemption", lambda: len(self.events("Preempted")) >= 2)
         self.settle()
-        lower = self.differs("clears the nominations of lower priority on its nodes", kube="a1", stowage=None)
+        upstream = self.by_version(until_137="a1", since_138=None)
+        lower = self.differs("clears the nominations of lower priority on its nodes", kube=upstream, stowage=None)
         self.until("the nominations", lambda: self.nominations("g-0 g-1 mid") == ["a1", "a1", lower])
 
     def test_31_a_failed_attempt_clears_nominations(self):
@@ -139,7 +141,8 @@ class Preemption(Case):
         self.until("the preemption", lambda: self.events("Preempted") and self.nominations("g-0 g-1") == ["a2", "a1"])
         self.pods("intruder", nodeName="a1", priority="high")
         self.delete("victim")
-        failed = self.differs("clears the nominations of all members", kube="a1", stowage=None)
+        upstream = self.by_version(until_137="a1", since_138=None)
+        failed = self.differs("clears the nominations of all members", kube=upstream, stowage=None)
         self.until("the nominations", lambda: self.nominations("g-0 g-1") == [None, failed])
         self.pods("single", among="a2")
         self.bound("single")

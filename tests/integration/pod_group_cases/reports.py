@@ -2,8 +2,7 @@
 
 from case import Case
 
-TOO_FEW = r"minCount \(3\) cannot be satisfied: 1 scheduled, 1 remaining"
-NO_VICTIMS = TOO_FEW + ", pod group preemption: No preemption victims found for incoming preemptor"
+NO_VICTIMS = ", pod group preemption: No preemption victims found for incoming preemptor"
 NO_NODE = r"0/5 nodes are available: 1 Insufficient cpu, 4 node\(s\) didn't match Pod's node affinity/selector\."
 
 
@@ -12,7 +11,7 @@ class Reports(Case):
         """The first member fits, the second fails, and the third is not tried."""
         self.pods("g-0 g-1 g-2", among="a1")
         self.group("g", 3)
-        return self.group_says("g", "False Unschedulable: minCount .*")
+        return self.group_says("g", f"False Unschedulable: {self.too_few(3, placed=1, untried=1)}.*")
 
     def attempts(self, result):
         name = self.differs(
@@ -35,14 +34,18 @@ class Reports(Case):
 
     def test_23_messages(self):
         self.fail_to_start()
+        too_few = self.too_few(3, placed=1, untried=1)
         if self.deviates("all members get one message"):
-            self.group_says("g", f"False Unschedulable: {NO_VICTIMS}; pod g-1: {NO_NODE}")
-            self.pending("g-0 g-1 g-2", f"pod group is unschedulable, {NO_VICTIMS}; pod g-1: {NO_NODE}")
-        else:
-            self.group_says("g", f"False Unschedulable: {NO_VICTIMS}")
-            self.pending("g-0", f"pod group is unschedulable, {NO_VICTIMS}")
-            self.pending("g-1", NO_NODE)
-            self.pending("g-2", TOO_FEW)
+            self.group_says("g", f"False Unschedulable: {too_few}{NO_VICTIMS}; pod g-1: {NO_NODE}")
+            self.pending("g-0 g-1 g-2", f"pod group is unschedulable, {too_few}{NO_VICTIMS}; pod g-1: {NO_NODE}")
+            return
+        claims = self.by_version(until_137="", since_138=", deallocation and deletion of ResourceClaims completed")
+        self.group_says("g", f"False Unschedulable: {too_few}{claims}{NO_VICTIMS}")
+        parent = 'parent pod group "g" is unschedulable'
+        placed = self.by_version(until_137=f"pod group is unschedulable, {too_few}{NO_VICTIMS}", since_138=parent)
+        self.pending("g-0", placed)
+        self.pending("g-1", NO_NODE)
+        self.pending("g-2", self.by_version(until_137=too_few, since_138=parent))
 
     def test_23_message_of_a_member_beyond_the_minimum(self):
         self.pods("g-0 g-1", among="a1")
@@ -72,7 +75,7 @@ class Reports(Case):
         # The scheduler can try two pods only after it has seen both changes.
         self.set_min_count("g", 2)
         self.pods("g-0 g-1", among="a1")
-        failed = self.group_says("g", r"False Unschedulable: minCount \(2\) .*")
+        failed = self.group_says("g", f"False Unschedulable: {self.too_few(2, placed=1, untried=0)}.*")
         self.assertEqual(failed["lastTransitionTime"], long_ago)
         self.delete("g-1")  # kube-scheduler's next attempt could undo the condition, see scheduled_in_part
         self.settle()
@@ -114,7 +117,7 @@ class Reports(Case):
         members = "g-0 g-1 g-2 g-3 g-4 g-5"
         self.pods(members)
         self.group("g", 6)
-        self.pending(members, ".*(minCount|Insufficient cpu).*", "Unschedulable")
+        self.pending_for_lack_of_cpu(members)
         self.api.must(
             "POST",
             "/api/v1/nodes",

@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import re
 import socket
 import ssl
 import subprocess
@@ -20,9 +21,15 @@ CORES = 4  # of each node
 PRIORITIES = {"mid": 500, "high": 1000}
 
 
+def kubernetes_minor():
+    return int(re.search(r"v1\.(\d+)", run(CONTROLPLANE, "describe"))[1])
+
+
 class Side:
     def __init__(self, scheduler, build, cleanup):
         self.is_stowage = scheduler == "stowage"
+        # Stowage behaves like kube-scheduler 1.37 on every version of Kubernetes.
+        self.is_kube_138 = not self.is_stowage and kubernetes_minor() >= 38
         options = (
             "--apiserver-arg",
             TOPOLOGY_GATES,
