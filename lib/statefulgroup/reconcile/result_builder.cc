@@ -8,7 +8,7 @@ using controlloop::ReconcileResult;
 
 namespace {
 
-// A group that failed is not retried sooner than this, so that others get their turn.
+// After a failure, the group's timers wait at least this long, to respect the loop's backoff.
 constexpr base::Duration kMinRetry = std::chrono::seconds(5);
 
 }  // namespace
