@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """The earlier release, with routing, the rebalancer and a StatefulGroup, is upgraded and rolled back by the commands of
-the manual on real nodes. The rollbacks interrupt holds of the eviction webhook. Run by `make e2e`, inside the
+the manual on real nodes. The eviction webhook holds evictions during each change. Run by `make e2e`, inside the
 namespaces of e2e.sh."""
 
 import concurrent.futures
@@ -24,7 +24,9 @@ EARLIER = pathlib.Path(os.environ["E2E_EARLIER"])
 # The nodes that stay. The rebalancer empties one of the others under each version.
 KEPT = ["node-1", "node-2"]
 # The Helm revisions of the earlier release.
-WITHOUT_START_FIRST, WITH_START_FIRST = "1", "2"
+WITHOUT_START_FIRST, WITH_WEBHOOK = "1", "2"
+# The long timeout lets a hold outlast an upgrade on a busy machine.
+WEBHOOK = {"config": {"startFirst": {"enabled": True, "holdTimeout": "10m"}}, "evictionWebhook": {"enabled": True}}
 SCHEDULER = {
     "routing": {"enabled": True},
     "config": {"rebalancing": {"mode": "Enabled", "interval": "1s", "minPodAge": "0s"}},
@@ -77,26 +79,10 @@ PROBE = {
         "containers": [{"name": "main", "image": node.APP}],
     },
 }
-REFUSE_UPDATES = """
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata: {{name: refuse-updates}}
-spec:
-  matchConstraints:
-    resourceRules: [{{apiGroups: [""], apiVersions: [v1], resources: [pods], resourceNames: [{pod}], operations: [UPDATE]}}]
-  validations:
-  - expression: >-
-      !request.userInfo.?extra[?'authentication.kubernetes.io/pod-name'].orValue([]).exists(name, name in {writers})
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata: {{name: refuse-updates}}
-spec: {{policyName: refuse-updates, validationActions: [Deny]}}
-"""
 
 
-def command_of_the_manual(start: str, page: str = "docs/start/install.md") -> str:
-    blocks = re.findall(r"```sh\n(.*?)```", (node.ROOT / page).read_text(), re.DOTALL)
+def command_of_the_manual(start: str) -> str:
+    blocks = re.findall(r"```sh\n(.*?)```", (node.ROOT / "docs/start/install.md").read_text(), re.DOTALL)
     return next(block for block in blocks if block.startswith(start))
 
 
@@ -209,12 +195,8 @@ class Upgrade(installed.Installed):
         self.check_the_operator(f"checked before {spare}")
         self.check_the_rebalancer(spare)
 
-    def schedulers(self) -> list[str]:
-        return [pod["metadata"]["name"] for pod in self.pods(NAMESPACE, "app.kubernetes.io/component=scheduler")]
-
     @contextlib.contextmanager
     def on_a_cordoned_node(self, *names: str) -> Iterator[list[SingleReplica]]:
-        self.wait_for_programs(self.tag)
         self.k("cordon", KEPT[1])
         replicas = [SingleReplica(self.node, name) for name in names]
         self.k("uncordon", KEPT[1])
@@ -228,40 +210,40 @@ class Upgrade(installed.Installed):
             replica.delete()
         self.k("uncordon", KEPT[0])
 
+    def upgrade(self) -> None:
+        self.assertNotIn("WARNING", self.follow_the_manual(command_of_the_manual("tag=$(cat build/image/tag)")))
+        self.wait_for_programs(self.tag)
+
     def roll_back(self, revision: str, earlier: str) -> None:
         self.follow_the_manual(command_of_the_manual("helm history").replace("REVISION", revision))
-        self.assertEqual(self.k("get", "validatingwebhookconfigurations", "-o", "name"), "")
         self.wait_for_programs(earlier)
 
     def check_given_back(self, replica: SingleReplica) -> None:
         replica.wait_until_only(replica.first)
         metadata = replica.metadata()
-        # Only the newer scheduler reads this annotation. Any other one could keep an autoscaler from evicting the pod.
-        del metadata["annotations"]["stowage.dev/eviction"]
+        # Only the webhook reads this annotation. Any other one could keep an autoscaler from evicting the pod.
+        metadata["annotations"].pop("stowage.dev/eviction", None)
         self.assertEqual(metadata, replica.original)
-        self.assertEqual(replica.evict(), "")
 
-    def check_a_rollback_during_holds(self, earlier: str) -> None:
-        with self.on_a_cordoned_node("finished", "aborted", "running") as (finished, aborted, running):
-            surge = finished.hold()
-            finished.make_ready(surge)
-            node.wait_for("the eviction is allowed", lambda: finished.evict() == "")
-            finished.wait_until_only(surge)
-
-            running.hold()
-            drain = ("drain", KEPT[0], "--pod-selector=app=running", f"--timeout={LIMIT}")
+    @contextlib.contextmanager
+    def during_holds(self) -> Iterator[None]:
+        """Starts two holds, and checks that they outlast the caller's change of version and then end correctly."""
+        with self.on_a_cordoned_node("drained", "aborted") as (drained, aborted):
+            surge = drained.hold()
+            aborted_surge = aborted.hold()
+            # kubectl retries every five seconds, so it would use any gap in which no webhook answers.
+            drain = ("drain", KEPT[0], "--pod-selector=app=drained", f"--timeout={LIMIT}")
             self.node.spawn("drain", self.node.kubectl, "--kubeconfig", self.node.admin, *drain)
-            aborted.hold()
-            # If the rollback took over a minute, the newer scheduler would give the pod back itself.
-            self.k("apply", "-f", "-", stdin=REFUSE_UPDATES.format(pod=aborted.first, writers=self.schedulers()))
+            yield
             self.node.alive("drain")
-            self.roll_back(WITH_START_FIRST, earlier)
+            self.assertIsNone(drained.metadata()["deletionTimestamp"])
+            self.assertEqual((drained.hold(), aborted.hold()), (surge, aborted_surge))
 
-            self.assertEqual(self.node.processes["drain"].wait(), 0)
-            self.assertNotIn(running.first, running.pods())
+            drained.make_ready(surge)
+            self.assertEqual(self.node.processes.pop("drain").wait(), 0)
+            drained.wait_until_only(surge)
+            self.k("uncordon", KEPT[0])
             self.check_given_back(aborted)
-            logs = "\n".join(self.k("logs", "-n", NAMESPACE, name) for name in self.schedulers())
-            self.assertRegex(logs, f"pod given back.*{aborted.first}")
 
     def check_a_rollback_without_start_first(self, earlier: str) -> None:
         """This rollback takes away the permission to give pods back, so the manual asks for a command."""
@@ -269,12 +251,14 @@ class Upgrade(installed.Installed):
             aborted.hold()
             surge = retried.hold()
             self.roll_back(WITHOUT_START_FIRST, earlier)
+            self.assertEqual(self.k("get", "validatingwebhookconfigurations", "-o", "name"), "")
 
             self.assertEqual(retried.evict(), "")
             retried.wait_until_only(surge)
             plugin = EARLIER / "build/root/usr/bin/kubectl-stowage"
             node.chart.command(plugin, "give-back", "-A", env={"KUBECONFIG": self.node.admin})
             self.check_given_back(aborted)
+            self.assertEqual(aborted.evict(), "")
 
     def test_pods_are_scheduled_throughout_and_no_member_restarts(self) -> None:
         spares = [name for name in self.node.nodes if name not in KEPT]
@@ -301,23 +285,25 @@ class Upgrade(installed.Installed):
         self.k("apply", "-f", "-", stdin=MANIFESTS)
         self.check_a_version(earlier, spares[0])
         members = self.members()
-        start_first = "--set=scheduler.config.startFirst.enabled=true"
-        self.h("upgrade", "stowage", EARLIER / "charts/stowage", "--reuse-values", start_first)
+        webhook = f"--set-json=scheduler={json.dumps(WEBHOOK)}"
+        self.h("upgrade", "stowage", EARLIER / "charts/stowage", "--reset-then-reuse-values", "--wait", webhook)
+        self.wait_for_programs(earlier)
         self.check_the_warning(earlier)
 
         with concurrent.futures.ThreadPoolExecutor() as threads:
             probes = threads.submit(self.probe)
             try:
-                self.assertNotIn("WARNING", self.follow_the_manual(command_of_the_manual("tag=$(cat build/image/tag)")))
+                with self.during_holds():
+                    self.upgrade()
                 self.check_a_version(self.tag, spares[1])
                 self.assertEqual(self.members(), members)
-                # This turns the webhook on. It makes a revision, past which the rollback must go.
-                self.follow_the_manual(command_of_the_manual("helm upgrade", "CHANGELOG.md"))
-                self.check_a_rollback_during_holds(earlier)
+                with self.during_holds():
+                    self.roll_back(WITH_WEBHOOK, earlier)
                 self.check_a_version(earlier, spares[2])
                 self.assertEqual(self.members(), members)
                 # With --reuse-values, the chart gets no defaults for its new values.
-                self.change("upgrade", "--reuse-values", "--set=scheduler.evictionWebhook.enabled=true")
+                self.change("upgrade", "--reuse-values")
+                self.wait_for_programs(self.tag)
                 self.check_a_rollback_without_start_first(earlier)
                 self.assertEqual(self.members(), members)
             finally:
