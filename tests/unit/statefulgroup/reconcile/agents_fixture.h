@@ -31,9 +31,10 @@ class GroupWithAgents : public GroupHarness {
     for (const std::string& pod : pods()) {
       if (roleOf(pod) == "leader") candidates.erase(shardOf(pod));
     }
-    for (const auto& [shard, pod] : candidates) cluster.setRole(pod, "leader", ++term_);
+    for (const auto& [shard, pod] : candidates) cluster.setRole(pod, "leader", ++terms_[shard]);
     for (const std::string& pod : pods()) {
-      if (cluster.serves(pod) && roleOf(pod).empty()) cluster.setRole(pod, "follower", term_);
+      if (cluster.serves(pod) && roleOf(pod).empty())
+        cluster.setRole(pod, "follower", terms_[shardOf(pod)]);
     }
   }
 
@@ -82,12 +83,14 @@ class GroupWithAgents : public GroupHarness {
     if (agents.delaysSwitchover(request.agent)) return {Kind::kWorking, "another hook is running"};
     if (!cluster.serves(request.shard.candidate))
       return {Kind::kRefused, "no member can take over"};
-    cluster.setRole(request.agent.meta.name.str(), "follower", term_);
-    cluster.setRole(request.shard.candidate, "leader", ++term_);
+    int& term = terms_[shardOf(request.shard.candidate)];
+    cluster.setRole(request.agent.meta.name.str(), "follower", term);
+    cluster.setRole(request.shard.candidate, "leader", ++term);
     return {};
   }
 
-  int term_ = 0;
+  // Each shard counts its own election terms, so that no follower is ahead of its leader.
+  std::map<std::string, int> terms_;
 };
 
 }  // namespace stowage::testing
