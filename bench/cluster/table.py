@@ -30,15 +30,26 @@ def cell(schedulers, key, digits, better):
     return f"{text} ({better(*sides):.1f}x)"
 
 
+def cpu_range(schedulers):
+    """Returns the lowest and the highest ratio of CPU time per pod among the turns in which both schedulers ran."""
+    sides = [{run["turn"]: run["cpu_ms_per_pod"] for run in side["runs"]} for side in schedulers.values()]
+    if len(sides) < 2:
+        return ""
+    kube, ours = sides
+    ratios = [kube[turn] / ours[turn] for turn in kube if ours.get(turn)]
+    return f"{min(ratios):.1f}x to {max(ratios):.1f}x" if ratios else ""
+
+
 def markdown(results):
     """Columns are "kube-scheduler : Stowage (how many times better Stowage is)"."""
     lines = ["kube-scheduler : Stowage (how many times better Stowage is), medians", "",
-             "| nodes | pods | workload | " + " | ".join(title for _, title, _, _ in COLUMNS) + " |",
-             "|---|---|---|" + "---|" * len(COLUMNS)]
+             "| nodes | pods | workload | " + " | ".join(title for _, title, _, _ in COLUMNS) + " | CPU range |",
+             "|---|---|---|---|" + "---|" * len(COLUMNS)]
     for result in results:
         cells = [cell(result["schedulers"], key, digits, better) for key, _, digits, better in COLUMNS]
+        cells.append(cpu_range(result["schedulers"]))
         lines.append(f"| {result['nodes']} | {result['pods']} | {result['workload']} | " + " | ".join(cells) + " |")
         for name, side in result["schedulers"].items():
             for failure in side["failures"]:
-                lines.append(f"| | | {name} failed: {failure} |" + " |" * len(COLUMNS))
+                lines.append(f"| | | {name} failed: {failure} |" + " |" * (len(COLUMNS) + 1))
     return "\n".join(lines) + "\n"
