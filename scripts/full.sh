@@ -13,8 +13,10 @@ readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Stowage makes the same decisions as the kube-scheduler of these versions.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3 1.38.0-rc.0}"
+# The tests of device selectors and of PodGroups need at least Kubernetes 1.37.
+recent_versions=("$(default_k8s)" "$(newest_k8s)")
 readonly SYSTEMS='etcd valkey postgresql zookeeper'
-readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults restores soak shared nodes warm placement plans rebalance rebalance-tsan webhook life gangs claims kueue snapshot report demo install image trivy e2e twice package arm64 publish site scenarios older)
+readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults restores soak shared nodes warm placement plans rebalance rebalance-tsan webhook life gangs claims kueue snapshot report demo install image podman trivy e2e twice package arm64 publish site scenarios older)
 
 usage() {
   cat <<HELP
@@ -28,7 +30,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   tidy     clang-tidy on all sources     release   the optimised programs, whose warnings are errors
   gcc      the development build and the unit tests with gcc
   conformance  300,000 generated cases beside kube-scheduler's own code, of each version: ${versions[*]}
-  cel          100,000 generated device selectors beside the CEL package of Kubernetes
+  cel          100,000 generated device selectors beside the CEL package of Kubernetes ${recent_versions[*]}
   allocator    100,000 generated pods with resource claims beside the allocator of each version
   scenarios    the scenarios beside kube-scheduler of each of these versions, and preemption for resizes from 1.38 on
   model    every interleaving of passes, writes, deaths and pods' lives, two steps deeper than in make test
@@ -51,11 +53,12 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   rebalance-tsan  the integration tests of rebalancing, with the scheduler under ThreadSanitizer
   webhook  drains that wait for the deadlines of the eviction webhook, bursts of evictions, drains while the webhook fails, and 20,000 twin stories
   life     an installation with everything on is cut off, misconfigured, rolled back and uninstalled
-  gangs    20,000 random stories each of starts and of whole lives of gangs; the corner cases beside kube-scheduler
+  gangs    20,000 random stories each of starts and of whole lives of gangs; the corner cases beside kube-scheduler ${recent_versions[*]}
   claims   10,000 random stories of two schedulers on the same devices; 300 freed GPUs beside kube-scheduler
   kueue    the real Kueue admits gangs, with the queues of docs/guides/kueue.md
   snapshot  a simulation of the scheduler's snapshot foretells the nodes of 10,000 pods
   report   the pages of simulate --html in Chromium, as wide as a phone and as a desk
+  podman   scripts/simulate.sh builds and runs the plugin with the real Podman
   trivy    Trivy finds the packages in an image and in its SBOM (needs micromamba)
   twice    the image built again from nothing: the same bytes
   install  what cmake --install puts in place, and the client example by find_package and by FetchContent
@@ -166,6 +169,7 @@ prepare() {
     model | lives) build stowage_statefulgroup_test ;;
     placement) build stowage_scenarios_test ;;
     report) install_packages chromium && build kubectl-stowage ;;
+    podman) install_packages podman runc debootstrap && build kubectl-stowage && make --no-print-directory controlplane ;;
     scenarios) build_with_cluster stowage_scenarios_it ;;
     groups) build_with_cluster stowage_operator_it ;;
     etcd) build_with_cluster stowage_etcd_group_it ;;
@@ -191,7 +195,7 @@ part() {
         (($(cut -d. -f2 <<<"$version") < 38)) || step "$1-resizes-$version" env K8S="$version" tests/integration/two_schedulers/resize_test.py "$BUILD"
       done ;;
     flood) step "$1" tests/chart/flood_test.py "$BUILD" --without ;;
-    cel) step "$1" env STOWAGE_CEL_CASES=100000 "$BUILD/tests/conformance/cel/stowage_cel_oracle_test" ;;
+    cel) for version in "${recent_versions[@]}"; do step "$1-$version" env K8S="$version" STOWAGE_CEL_CASES=100000 "$BUILD/tests/conformance/cel/stowage_cel_oracle_test"; done ;;
     allocator) for version in "${versions[@]}"; do step "$1-$version" env K8S="$version" STOWAGE_ALLOCATOR_CASES=100000 "$BUILD/tests/conformance/stowage_allocator_oracle_test"; done ;;
     prometheus3) step "$1" newer_prometheus ;;
     model) step "$1" deep_model ;;
@@ -236,7 +240,9 @@ part() {
       step "$1-failures" tests/integration/rebalancing/webhook_failures_test.py "$BUILD" ;;
     life) step "$1" tests/integration/life_cycle/life_cycle_test.py "$BUILD" ;;
     gangs) step "$1" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='GangStories*:GangLives*'
-      step "$1-cases" tests/integration/pod_group_cases/pod_group_cases_test.py "$BUILD" ;;
+      for version in "${recent_versions[@]}"; do
+        step "$1-cases-$version" env K8S="$version" tests/integration/pod_group_cases/pod_group_cases_test.py "$BUILD"
+      done ;;
     claims) step "$1" env STOWAGE_STORIES=10000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='DeviceStories*'
       step "$1-freed" env STOWAGE_FREED_GPUS=300 tests/integration/devices/devices_test.py "$BUILD" -k freed_gpu ;;
     kueue) step "$1" tests/integration/pod_groups/kueue_test.py "$BUILD" ;;
@@ -246,6 +252,7 @@ part() {
     gcc | install | package | publish | site) step "$1" make "$1-test" ;;
     arm64) step "$1" make image-test ARCH=arm64 ;;
     image) step "$1" make image-test ;;
+    podman) step "$1" tests/image/simulate_podman_test.py "$BUILD" ;;
     trivy) step "$1" with_trivy tests/image/sbom_test.py -k trivy_finds ;;
     # The oldest version does not serve PodGroups.
     older) step "$1" make it K8S="$OLDEST" EXCEPT=pod_group_cases_it ;;

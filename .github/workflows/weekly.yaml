@@ -42,6 +42,7 @@ jobs:
           - chart
           - flood
           - prometheus3
+          - podman
           - trivy
           - twice
           - package
