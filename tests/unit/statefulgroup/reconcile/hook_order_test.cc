@@ -208,10 +208,26 @@ TEST_P(HookOrdering, AMemberThatIsLeavingDoesNotJoinAgainWhenItsShardReturns) {
   EXPECT_EQ(differenceFromSpec(cluster), "");
 }
 
-// No role has an update priority, so the leader is updated first because of its ordinal.
+// The order ignores roles, so the leader is updated first because of its ordinal.
 TEST_P(HookOrdering, AnAddedSyncCheckDoesNotLeaveTheLeaderWithoutASuccessor) {
+  spec["updateStrategy"]["rollingUpdate"]["order"] = "OrdinalDescending";
   cluster.setRole("db-0-0", "follower");
-  cluster.setRole("db-0-1", "leader", 2);
+  cluster.setRole("db-0-1", "leader", 1);
+  spec["agent"]["postRestart"]["command"] = {"true"};
+  change("shards", 2, 120);
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
+TEST_P(HookOrdering, AFollowerThatHasNotJoinedIsUpdatedBeforeTheLeader) {
+  spec["updateStrategy"]["rollingUpdate"]["order"] = "OrdinalDescending";
+  cluster.setRole("db-0-0", "follower");
+  cluster.setRole("db-0-1", "leader", 1);
+  take(HookVerb::kJoin, 30);
+  ASSERT_EQ(drain("db-0-0", 5), "follower");
+  view.nodes.clear();
+  runFor(15);
+  ASSERT_THAT(agents.started, ElementsAre("join db-0-0"));
+  take(HookVerb::kJoin, 0);
   spec["agent"]["postRestart"]["command"] = {"true"};
   change("shards", 2, 120);
   EXPECT_EQ(differenceFromSpec(cluster), "");
