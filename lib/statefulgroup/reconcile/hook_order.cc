@@ -177,7 +177,8 @@ std::string HookOrder::obstacleTo(const Question& question, const Member& agent)
     if (!areRecordsCurrent(*shard)) return "the operator's caches are out of date";
     for (const Member& other : shard->members) {
       const std::optional<HookRecord>& record = recordOf(other);
-      // A pod has only one record, so any other call in it must end first.
+      // A pod has only one record, so any other call in it must end first. A record that stayed
+      // could also make an agent of version 0.4.0 repeat a failed `join` after the member has left.
       if (!record ||
           (&other == &agent ? isSameCall(record, question) : !mustEndBefore(*record, question)))
         continue;
@@ -216,17 +217,19 @@ HookAnswer HookOrder::call(const Question& question, const Member& agent) {
 HookAnswer HookOrder::ask(const Question& question) {
   const auto replica = context_.names.replicaOf(question.agent.meta.name.view());
   const Member* agent = replica ? calls_.find(*replica).member : nullptr;
-  // A custom agent may answer 202 without a time limit, so the operator cannot wait for it. A
-  // member's own `leave` needs no record, because its `join` runs in the same agent.
+  const bool is_own_leave =
+      question.verb == HookVerb::kLeave && question.agent.meta.uid == question.subject.meta.uid;
+  // A custom agent may answer 202 without a time limit, so the operator cannot wait for it.
   if (!question.http || !question.http->of_agent || !calls_.mayAsk() || agent == nullptr ||
-      !agent->hasPod() ||
-      (question.verb == HookVerb::kLeave && question.agent.meta.uid == question.subject.meta.uid))
+      !agent->hasPod() || (is_own_leave && calls_.isOmitted(question)))
     return calls_.ask(question);
   if (std::string obstacle = obstacleTo(question, *agent); !obstacle.empty()) {
     if (question.verb == HookVerb::kRemoveShard)
       context_.ports.hook_states.begin(removalWaitsKey(context_.group));
     return {HookAnswer::Kind::kWorking, std::move(obstacle)};
   }
+  // A member's own `leave` needs no record, because its `join` runs in the same agent.
+  if (is_own_leave) return calls_.ask(question);
   return calls_.isOmitted(question) ? HookAnswer() : call(question, *agent);
 }
 

@@ -208,6 +208,20 @@ TEST_P(HookOrdering, AMemberThatIsLeavingDoesNotJoinAgainWhenItsShardReturns) {
   EXPECT_EQ(differenceFromSpec(cluster), "");
 }
 
+// The new operator does not know that the join has failed. If it asks, an agent of version 0.4.0
+// runs the hook again.
+TEST_P(HookOrdering, AFailedJoinDoesNotRunAgainAfterTheMemberHasLeft) {
+  take(HookVerb::kJoin, 0, false);
+  change("replicas", 3);
+  take(HookVerb::kLeave, 30);
+  change("replicas", 2);
+  ASSERT_THAT(std::exchange(agents.started, {}), Contains("leave db-1-2"));
+  restart();
+  change("shards", 1, 60);
+  EXPECT_THAT(agents.started, Not(Contains("join db-1-2")));
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
 // The order ignores roles, so the leader is updated first because of its ordinal.
 TEST_P(HookOrdering, AnAddedSyncCheckDoesNotLeaveTheLeaderWithoutASuccessor) {
   spec["updateStrategy"]["rollingUpdate"]["order"] = "OrdinalDescending";
