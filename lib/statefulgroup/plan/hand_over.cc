@@ -18,8 +18,14 @@ bool canBeAsked(const Member& member) {
   return member.pod->phase == "Running" && member.node.state == ObservedNode::State::kReady;
 }
 
+// A member that is about to be restarted or removed would have to give the role back.
+bool canKeepRole(const Member& member) {
+  return !member.node.isDraining() &&
+         (!member.operation || member.operation->kind == OperationKind::kResize);
+}
+
 // A role moves at most once from each member on a draining node, and only if a member elsewhere can
-// take it: the system may choose another successor than the candidate. A terminating pod loses the
+// keep it: the system may choose another successor than the candidate. A terminating pod loses the
 // role in any case, so any successor will do.
 bool mustHandOver(const PlanDraft& draft, const Member& member) {
   if (!claimsToLead(member, draft.spec) || member.agent.deposed || !canBeAsked(member))
@@ -27,7 +33,7 @@ bool mustHandOver(const PlanDraft& draft, const Member& member) {
   const bool handed_over = member.agent.switchover && member.agent.switchover->done;
   if (!isTerminating(member) && (!member.node.isDraining() || handed_over)) return false;
   const Member* candidate = candidateFor(draft.shard, member.replica);
-  return candidate != nullptr && (isTerminating(member) || !candidate->node.isDraining());
+  return candidate != nullptr && (isTerminating(member) || canKeepRole(*candidate));
 }
 
 // Returns whether the member still leads although its switchover has timed out.

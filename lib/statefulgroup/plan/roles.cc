@@ -140,9 +140,11 @@ std::vector<const Member*> peersOf(const ShardView& shard, Replica replica) {
     if (member.hasPod() && !(member.replica == replica)) peers.push_back(&member);
   }
   const auto drawbacks = [](const Member* member) {
+    const bool is_leaving = member->operation && member->operation->kind == OperationKind::kScaleIn;
     return std::tuple(!isAbleToLead(*member), member->node.state != ObservedNode::State::kReady,
-                      member->node.isDraining(), !member->wanted, member->operation.has_value(),
-                      member->outdated(), member->other_leaders_on_node, member->replica.ordinal);
+                      is_leaving, member->node.isDraining(), !member->wanted,
+                      member->operation.has_value(), member->outdated(),
+                      member->other_leaders_on_node, member->replica.ordinal);
   };
   std::sort(peers.begin(), peers.end(),
             [&](const Member* a, const Member* b) { return drawbacks(a) < drawbacks(b); });

@@ -247,6 +247,32 @@ TEST_P(HookOrdering, AFollowerThatHasNotJoinedIsUpdatedBeforeTheLeader) {
   EXPECT_EQ(differenceFromSpec(cluster), "");
 }
 
+TEST_P(HookOrdering, AnUpdateEndsWhileTheOnlyFollowerIsOnACordonedNode) {
+  cluster.setRole("db-0-0", "follower");
+  cluster.setRole("db-0-1", "leader", 1);
+  take(HookVerb::kJoin, 30);
+  ASSERT_EQ(drain("db-0-0", 5), "follower");
+  runFor(15);
+  spec["agent"]["postRestart"]["command"] = {"true"};
+  change("shards", 2, 120);
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
+TEST_P(HookOrdering, ADrainedLeaderDoesNotHandOverToAMemberThatIsLeaving) {
+  change("replicas", 3);
+  take(HookVerb::kLeave, 100);
+  change("replicas", 2);
+  view.nodes["node-of-db-0-0"].unschedulable = true;
+  view.nodes["node-of-db-0-1"].unschedulable = true;
+  hooks.asked.clear();
+  runFor(5);
+  EXPECT_THAT(hooks.asked, Not(Contains(HasSubstr("switchover"))));
+  hanging = {"db-0-0"};
+  asAnotherClient([&] { cluster.remove({statefulgroup::Resource::kPods, "ns", "db-0-0"}, {}); });
+  runFor(5);
+  EXPECT_EQ(roleOf("db-0-1"), "leader");
+}
+
 TEST_P(HookOrdering, ARemovalDoesNotHoldUpTheDrainOfAFollower) {
   beginRemoval(3000);
   EXPECT_EQ(drain("db-1-1", 5), "follower");

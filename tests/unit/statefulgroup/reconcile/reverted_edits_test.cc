@@ -45,12 +45,12 @@ class LifeWithReverts : public GroupWithAgents {
   }
 
   // Ends all failures and lets the group reach its spec. Edits that have not been reverted yet
-  // remain in effect.
+  // remain in effect. Nodes may stay cordoned, because that must not prevent any change.
   void calmDown() {
     agents.outcome = nullptr;
     calls_time_out = false;
     unready.clear();
-    view.nodes.clear();
+    if (drawBelow(2) == 0) view.nodes.clear();
     clock.advance(std::chrono::seconds(120));
     for (int round = 0; round < 40; ++round) {
       runFor(5);
