@@ -205,8 +205,9 @@ Outcome createMembers(PlanDraft& draft) {
   const bool in_order = draft.spec.startup.policy == StartupPolicy::kOrderedReady;
   const bool one_by_one = joinsOneByOne(draft);
   // A member that cannot join blocks new members, but not those that have joined before.
-  bool joining =
-      one_by_one && draft.any([&](const Member& member) { return isJoining(member, draft.spec); });
+  bool joining = one_by_one && draft.any([&](const Member& member) {
+    return isJoining(member, draft.spec) && !leavesWithoutJoining(member, draft.spec);
+  });
   std::vector<int> slots = slotsOf(draft.shard);
   bool acted = false;
   bool held = false;  // startup.policy OrderedReady: a member before this one is not available
@@ -217,7 +218,9 @@ Outcome createMembers(PlanDraft& draft) {
       continue;
     }
     if (member.hasPod()) {
-      held = held || (in_order && !member.available());
+      const bool is_skipped =
+          leavesWithoutJoining(member, draft.spec) && draft.any(hasBeenAvailable);
+      held = held || (in_order && !member.available() && !is_skipped);
       continue;
     }
     if (held && !(lostItsPod(draft, member) && draft.any(hasBeenAvailable))) continue;

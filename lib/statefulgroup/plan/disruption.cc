@@ -100,6 +100,10 @@ bool hasBegunToLeave(const Member& member, const Spec& spec) {
          member.operation->kind == OperationKind::kScaleIn;
 }
 
+bool leavesWithoutJoining(const Member& member, const Spec& spec) {
+  return hasUndeletedPod(member) && hasBegunToLeave(member, spec) && !member.agent.joined;
+}
+
 bool knowsNewestTermAlone(const ShardView& shard, const Member& member) {
   const bool alone =
       std::none_of(shard.members.begin(), shard.members.end(), [&](const Member& other) {

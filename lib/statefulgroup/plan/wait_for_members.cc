@@ -86,9 +86,7 @@ bool waitsForSuccessor(PlanDraft& draft, const Member& member) {
 
 bool waitsFor(PlanDraft& draft, const Member& member) {
   if (waitsForSuccessor(draft, member)) return true;
-  // This member is not asked to join, so it may never become ready. It leaves instead.
-  if (hasUndeletedPod(member) && hasBegunToLeave(member, draft.spec) && !member.agent.joined)
-    return false;
+  if (leavesWithoutJoining(member, draft.spec)) return false;
   const auto open = blockingHook(member, draft.spec);
   if (open && member.available()) {
     draft.waitFor(fmt::format("{} has not {} yet", draft.podOf(member),

@@ -208,6 +208,39 @@ TEST_P(HookOrdering, AMemberThatIsLeavingDoesNotJoinAgainWhenItsShardReturns) {
   EXPECT_EQ(differenceFromSpec(cluster), "");
 }
 
+// The operator stops after it has recorded the removal of a member, and before it deletes the pod.
+// That member is never asked to join, so a new member must not wait for it.
+TEST_P(HookOrdering, AMemberThatMustLeaveAfterARevertedRemovalDoesNotBlockAScaleOut) {
+  spec["startup"]["policy"] = "OrderedReady";
+  spec["retainedClaimPolicy"] = "Reuse";
+  spec["shards"] = 1;
+  apply();
+  const auto is_marked = [&](const std::string& pod) {
+    return textAt(*cluster.find(statefulgroup::Resource::kPods, pod),
+                  "/metadata/annotations/stowage.dev~1operation")
+               .find("ScaleIn") != std::string::npos;
+  };
+  for (int writes = 0; writes < 50 && !is_marked("db-1-1"); ++writes) {
+    cluster.crashAfter(1);
+    try {
+      pass();
+    } catch (const OperatorCrash&) {
+      restart();
+    }
+  }
+  cluster.crashAfter(std::nullopt);
+  ASSERT_TRUE(is_marked("db-1-1"));
+  ASSERT_THAT(takeRemovals(), IsEmpty());
+  unready = {"db-1-1"};
+  kubelet();
+  spec["shards"] = 2;
+  change("replicas", 3, 30);
+  EXPECT_THAT(takeRemovals(), Contains("db-1-1"));
+  unready.clear();
+  runFor(30);
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
 // The new operator does not know that the join has failed. If it asks, an agent of version 0.4.0
 // runs the hook again.
 TEST_P(HookOrdering, AFailedJoinDoesNotRunAgainAfterTheMemberHasLeft) {

@@ -6,6 +6,7 @@
 #include <rapidcheck/gtest.h>
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,7 @@ class LifeWithReverts : public GroupWithAgents {
     agents.of_version_0_4 = drawBelow(2) == 0;
     spec["retainedClaimPolicy"] = "Reuse";
     if (drawBelow(2) == 0) spec["persistentVolumeClaimRetentionPolicy"]["whenScaled"] = "Retain";
+    if (drawBelow(4) == 0) spec["startup"]["policy"] = "OrderedReady";
     apply();
     runFor(5);
     agents.outcome = [](const statefulgroup::HookRequest&) {
@@ -38,6 +40,7 @@ class LifeWithReverts : public GroupWithAgents {
     revertDueEdits();
     happen();
     operate();
+    updateReadiness();
     if (drawBelow(4) > 0) kubelet();
     electLeaders();
     clock.advance(std::chrono::seconds(drawBelow(8)));
@@ -49,10 +52,11 @@ class LifeWithReverts : public GroupWithAgents {
   void calmDown() {
     agents.outcome = nullptr;
     calls_time_out = false;
-    unready.clear();
+    failing_.clear();
     if (drawBelow(2) == 0) view.nodes.clear();
     clock.advance(std::chrono::seconds(120));
     for (int round = 0; round < 40; ++round) {
+      updateReadiness();
       runFor(5);
       if (condition("Ready") == "True/AllReady" || condition("Hibernated") == "True/Hibernated")
         return;
@@ -122,7 +126,7 @@ class LifeWithReverts : public GroupWithAgents {
       case 5:
         return editAndRevertLater("/runPolicy", "Hibernated");
       default:
-        return editAndRevertLater("/shards", 1 + drawBelow(3));
+        return editAndRevertLater("/shards", 1 + drawBelow(kMaxCount));
     }
   }
 
@@ -143,10 +147,10 @@ class LifeWithReverts : public GroupWithAgents {
         story += "; crash " + pod;
         return cluster.crash(pod);
       case 4:
-        unready = {pod};
+        failing_ = {pod};
         return;
       case 5:
-        unready.clear();
+        failing_.clear();
         return view.nodes.clear();
       case 6:
         return clock.advance(std::chrono::seconds(30));
@@ -157,6 +161,17 @@ class LifeWithReverts : public GroupWithAgents {
         return edit();
       default:
         return;
+    }
+  }
+
+  void updateReadiness() {
+    unready = failing_;
+    if (!is_unready_until_joined_) return;
+    for (int shard = 0; shard < kMaxCount; ++shard) {
+      for (int ordinal = 0; ordinal < kMaxCount; ++ordinal) {
+        const std::string pod = "db-" + std::to_string(shard) + "-" + std::to_string(ordinal);
+        if (!agents.members.contains(pod)) unready.insert(pod);
+      }
     }
   }
 
@@ -172,6 +187,11 @@ class LifeWithReverts : public GroupWithAgents {
     for (const std::string& hook : std::exchange(agents.started, {})) story += "; " + hook;
   }
 
+  static constexpr int kMaxCount = 3;  // Of shards, and of replicas.
+
+  // As in etcd, a pod may become ready only after its member has joined.
+  const bool is_unready_until_joined_ = drawBelow(3) == 0;
+  std::set<std::string> failing_;  // The pods whose readiness probes fail for another reason.
   int step_ = 0;
   std::map<std::string, Revert> reverts_;  // By the JSON pointer of the field.
 };
