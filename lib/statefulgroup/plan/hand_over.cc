@@ -20,7 +20,7 @@ bool canBeAsked(const Member& member) {
 
 // A member that is about to be restarted or removed would have to give the role back.
 bool canKeepRole(const Member& member) {
-  return !member.node.isDraining() &&
+  return member.wanted && !member.node.isDraining() &&
          (!member.operation || member.operation->kind == OperationKind::kResize);
 }
 

@@ -101,6 +101,13 @@ kubeapi::hooks::Request AgentCalls::factsFor(const Question& question) const {
     facts.desired_shards = std::min(facts.desired_shards, shard->index);
     facts.new_shard = false;
   }
+  // A repeated `join` must not do nothing because its shard is being removed by now. The agent
+  // would remember the success, and report it if the user reverts the removal.
+  if (question.cancelled && question.verb == HookVerb::kJoin &&
+      shard->index >= facts.desired_shards && !question.id.ends_with(kJoinedDuringRemoval)) {
+    facts.desired_shards = shard->index + 1;
+    facts.new_shard = true;
+  }
   if (question.candidate != nullptr) facts.candidate = question.candidate->pod->meta.name.str();
   return facts;
 }

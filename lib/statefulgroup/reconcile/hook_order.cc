@@ -81,6 +81,13 @@ bool HookOrder::isCalledIn(const Member& member, HookVerb verb) const {
   return record && record->verb == verb && !hasFailed(member);
 }
 
+std::string HookOrder::idOfAttempt(const Member& member, const std::string& id) const {
+  const std::optional<HookRecord>& record = recordOf(member);
+  if (record && record->id.starts_with(id + "/")) return record->id;
+  const auto now = std::chrono::floor<std::chrono::milliseconds>(context_.now.time_since_epoch());
+  return fmt::format("{}/{}", id, now.count());
+}
+
 // The hooks of added and removed shards move data between all shards, so they are ordered together.
 // A member of any other shard can join meanwhile.
 std::vector<const ShardView*> HookOrder::shardsAround(const Member& agent) const {
@@ -151,12 +158,14 @@ std::string HookOrder::awaitEnd(const Question& question, const Member& other) {
   if (question.verb == HookVerb::kJoin && record.verb != HookVerb::kJoin && is_recent) return waits;
   const HookAnswer::Kind outcome = outcomeOf(question, other);
   if (outcome != HookAnswer::Kind::kDone && outcome != HookAnswer::Kind::kRefused) return waits;
-  // The shard is about to be deleted, so its members must not return to the cluster.
+  // The shard is about to be deleted, so its members must not return to the cluster. The record
+  // keeps them waiting, while members of other shards may join.
   if (outcome == HookAnswer::Kind::kDone && record.verb == HookVerb::kRemoveShard &&
       question.verb == HookVerb::kJoin && other.wanted &&
-      other.replica.shard >= context_.observed.desiredShards() &&
-      context_.names.replicaOf(question.agent.meta.name.view())->shard == other.replica.shard)
-    return "the shard is being removed";
+      other.replica.shard >= context_.observed.desiredShards()) {
+    const int shard = context_.names.replicaOf(question.agent.meta.name.view())->shard;
+    return shard == other.replica.shard ? "the shard is being removed" : "";
+  }
   const Answer written = write(other, std::nullopt);
   if (!written.ok() && !isRefused(written))
     return fmt::format("annotating pod {}: {}", pod, written.message);

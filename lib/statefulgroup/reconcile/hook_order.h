@@ -27,6 +27,9 @@ class HookOrder {
   HookAnswer ask(const AgentCalls::Question& question);
   // Returns whether the hook was called in the member's pod, and has not been seen to fail.
   [[nodiscard]] bool isCalledIn(const Member& member, HookVerb verb) const;
+  // Extends `id` so that it changes whenever the member's record has been removed. An opposite hook
+  // may have run since then, so a success that the agent remembers must not count.
+  [[nodiscard]] std::string idOfAttempt(const Member& member, const std::string& id) const;
 
  private:
   [[nodiscard]] const std::optional<HookRecord>& recordOf(const Member& member) const;

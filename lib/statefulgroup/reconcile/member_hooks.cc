@@ -24,6 +24,10 @@ using End = ActionResult::End;
 // gets its label quickly.
 constexpr base::Duration kFastPathDuration = std::chrono::seconds(10);
 
+// An agent reports the result of a slow health gate once, and runs the gate again for the next
+// call. So the result must last until the budget is raised and slow sync checks have ended.
+constexpr base::Duration kSlowGateHolds = std::chrono::seconds(30);
+
 // No agent runs in the pod yet, or any more, and the member has no role to switch over.
 bool hasNoAgent(const Member& member) {
   return member.phase == MemberPhase::kEnded || member.phase == MemberPhase::kPending ||
@@ -53,6 +57,12 @@ std::array<HookStep, 3> hookOrder(const Member& member, WallTime now) {
 // The key under which HookStates times the consecutive failures of the member's own `leave`.
 std::string unableKey(const Operation& operation) { return "unable " + operation.id; }
 
+// The key under which HookStates times its refusals, including the retries between them.
+std::string refusesKey(const Operation& operation) { return "refuses " + operation.id; }
+
+// The key under which HookStates remembers that the health gate is slow, and when it passed.
+std::string slowGateKey(const Operation& operation) { return "slow gate " + operation.id; }
+
 std::string changedKey(const Operation& operation) { return "changed " + operation.id; }
 
 // The operation id of the `join` that confirms that a member stays after all.
@@ -63,8 +73,8 @@ std::string stayId(const Operation& operation) { return operation.id + "/stay"; 
 void MemberHooks::forget(const Operation& operation) {
   for (const HookVerb verb : {HookVerb::kPreDisruption, HookVerb::kSwitchover, HookVerb::kLeave})
     context_.ports.hook_states.end(questionKey(verb, operation.id));
-  context_.ports.hook_states.end(unableKey(operation));
-  context_.ports.hook_states.end(changedKey(operation));
+  for (const auto key : {unableKey, refusesKey, slowGateKey, changedKey})
+    context_.ports.hook_states.end(key(operation));
 }
 
 bool MemberHooks::isFirstChange(const Operation& operation) {
@@ -74,10 +84,24 @@ bool MemberHooks::isFirstChange(const Operation& operation) {
 ActionResult MemberHooks::askHealthGate(const Disruption& disruption, const Member& member) {
   const auto& gates = context_.group.spec.health_gates;
   if (gates.mode == GateMode::kNone || skipsHealthGate(member, context_.group.spec)) return {};
+  HookStates& states = context_.ports.hook_states;
+  const std::string slow = slowGateKey(disruption.operation);
+  if (!states.lastAnswer(slow).empty()) {
+    if (context_.now - states.since(slow, context_.now) < kSlowGateHolds) return {};
+    states.end(slow);
+  }
   const HookAnswer answer =
       calls_.ask({HookVerb::kPreDisruption, HookMode::kHttp, gates.http, *member.pod, *member.pod,
                   disruption.operation.id, disruption.isPermanent()});
-  if (answer.kind == HookAnswer::Kind::kDone) return {};
+  if (answer.kind == HookAnswer::Kind::kWorking) states.begin(slow);
+  if (answer.kind == HookAnswer::Kind::kRefused) states.end(slow);
+  if (answer.kind == HookAnswer::Kind::kDone) {
+    if (states.end(slow)) {
+      states.setLastAnswer(slow, "passed");
+      states.since(slow, context_.now);
+    }
+    return {};
+  }
   return calls_.judgeRefusal(HookVerb::kPreDisruption, disruption.pod, disruption.operation.id,
                              answer, {gates.timeout_seconds, gates.failure_policy});
 }
@@ -113,6 +137,22 @@ const kubeapi::MemberPod* MemberHooks::peerOf(const Member& member, const ShardV
   return peer == nullptr ? nullptr : peer->pod.get();
 }
 
+// Takes the latest answer of the member's own agent. A 202 restarts the timeout, because the member
+// may be handing over data. But stowage-agent also answers 202 while it retries a slow hook that
+// has failed, so its refusals count from the first one.
+bool MemberHooks::hasLeaveFailedTooLong(const Operation& operation, const HookAnswer& answer) {
+  const auto& membership = context_.group.spec.membership;
+  HookStates& states = context_.ports.hook_states;
+  if (answer.kind == HookAnswer::Kind::kWorking) states.end(unableKey(operation));
+  const bool refuses = answer.kind == HookAnswer::Kind::kRefused;
+  if (membership.mode != HookMode::kHttp || (!refuses && answer.kind != HookAnswer::Kind::kFailed))
+    return false;
+  WallTime since = states.since(unableKey(operation), context_.now);
+  if (refuses && membership.http && membership.http->of_agent)
+    since = std::min(since, states.since(refusesKey(operation), context_.now));
+  return context_.now - since >= std::chrono::seconds(membership.timeout_seconds);
+}
+
 // Never skipped: a deleted member that still counts brings the shard closer to the loss of its
 // quorum. A peer is asked if the member does not serve, or if its own agent has refused or failed
 // until the timeout. While its own agent is working on it, no peer is: the member may still hand
@@ -137,13 +177,7 @@ ActionResult MemberHooks::leave(const Disruption& disruption, const Member& memb
   };
   const bool by_peer = peer != nullptr && (!available || member.agent.missing);
   HookAnswer answer = askOf(by_peer ? *peer : *member.pod);
-  const bool cannot =
-      answer.kind == HookAnswer::Kind::kFailed || answer.kind == HookAnswer::Kind::kRefused;
-  const std::string unable = unableKey(disruption.operation);
-  if (!cannot && answer.kind != HookAnswer::Kind::kNotAsked) context_.ports.hook_states.end(unable);
-  if (!by_peer && cannot && peer != nullptr && membership.mode == HookMode::kHttp &&
-      context_.now - context_.ports.hook_states.since(unable, context_.now) >=
-          std::chrono::seconds(membership.timeout_seconds))
+  if (!by_peer && peer != nullptr && hasLeaveFailedTooLong(disruption.operation, answer))
     answer = askOf(*peer);
   if (answer.kind == HookAnswer::Kind::kDone) {
     context_.normalEvent("MemberLeft", "Leaving", disruption.pod.meta.name.str(),

@@ -51,6 +51,7 @@ class MemberHooks {
   ActionResult switchOver(const Disruption& disruption, const Member& member,
                           const ShardView& shard);
   ActionResult leave(const Disruption& disruption, const Member& member, const ShardView& shard);
+  bool hasLeaveFailedTooLong(const Operation& operation, const HookAnswer& answer);
   ActionResult stay(const Disruption& disruption, const Member& member);
   [[nodiscard]] const kubeapi::MemberPod* peerOf(const Member& member,
                                                  const ShardView& shard) const;

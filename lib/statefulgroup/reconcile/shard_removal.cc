@@ -79,8 +79,8 @@ HookAnswer askShard(const GroupContext& context, const ShardView& shard, const s
       group.spec.agent->port, kubeapi::group::HookScheme::kHttps, kRemovalCallSeconds, true};
   const kubeapi::MemberPod& pod = *member->pod;
   calls.beginMember();
-  HookAnswer answer =
-      order.ask({HookVerb::kRemoveShard, kubeapi::group::HookMode::kHttp, http, pod, pod, id});
+  HookAnswer answer = order.ask({HookVerb::kRemoveShard, kubeapi::group::HookMode::kHttp, http, pod,
+                                 pod, order.idOfAttempt(*member, id)});
   if (answer.unknown_hook)
     answer.message = fmt::format(
         "its agent is too old for this hook; to update it: kubectl stowage restart {} -n {}",

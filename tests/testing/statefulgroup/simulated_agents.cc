@@ -85,7 +85,11 @@ void SimulatedAgents::start(Agent& agent, const HookRequest& request, const std:
                            std::string(text(other.running->verb)) + " runs in " +
                            other.running->pod);
   }
-  if (run.verb == HookVerb::kRemoveShard) emptied_shards.insert(shardIndexOf(pod));
+  if (run.verb == HookVerb::kJoin) joined_since_removal_.insert(shardIndexOf(pod));
+  if (run.verb == HookVerb::kRemoveShard) {
+    emptied_shards.insert(shardIndexOf(pod));
+    joined_since_removal_.erase(shardIndexOf(pod));
+  }
   agent.failed.reset();
   agent.running = run;
   if (run.ends <= clock_.now()) finish(agent);
@@ -123,6 +127,10 @@ HookAnswer SimulatedAgents::ask(const HookRequest& request) {
     if (request.verb == HookVerb::kLeave && !request.shard.cancelled && members.contains(subject))
       violations.push_back("the operator relies on a leave of " + subject +
                            ", which has joined since");
+    if (request.verb == HookVerb::kRemoveShard && !request.shard.cancelled &&
+        joined_since_removal_.contains(shardIndexOf(subject)))
+      violations.push_back("the operator relies on removeShard in " + subject +
+                           ", although a join has run in that shard since");
     return {};
   }
   if (agent.running)

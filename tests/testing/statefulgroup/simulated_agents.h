@@ -73,6 +73,7 @@ class SimulatedAgents {
   const SimulatedCluster& cluster_;
   const base::Clock& clock_;
   std::map<std::string, Agent> agents_;  // By the UID of the pod.
+  std::set<int> joined_since_removal_;   // The shards in which `join` started after removeShard.
 };
 
 }  // namespace stowage::testing

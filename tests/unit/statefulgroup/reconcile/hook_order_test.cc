@@ -2,6 +2,9 @@
 // hook. Each test runs with the current agent and with the agent of version 0.4.0.
 #include <gmock/gmock.h>
 
+#include <algorithm>
+#include <vector>
+
 #include "testing/statefulgroup/end_state.h"
 #include "unit/statefulgroup/reconcile/agents_fixture.h"
 
@@ -80,6 +83,49 @@ TEST_P(HookOrdering, ARemovalWaitsForTheJoinOfARevertedScaleOut) {
   runFor(60);
   EXPECT_THAT(agents.started, Contains("remove-shard db-2-0"));
   EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
+// The members of shard 2 are waiting to join when the removal of shard 3 succeeds.
+TEST_P(HookOrdering, NoMemberJoinsAShardWhoseRemovalHasSucceeded) {
+  take(HookVerb::kJoin, 15);
+  take(HookVerb::kRemoveShard, 5);
+  change("shards", 4, 5);
+  change("shards", 2, 150);
+  const auto removal = std::ranges::find(agents.started, "remove-shard db-3-0");
+  ASSERT_NE(removal, agents.started.end());
+  EXPECT_THAT(std::vector(removal + 1, agents.started.end()), Not(Contains(HasSubstr("db-3-"))));
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
+// An agent of version 0.4.0 repeats the failed hook when it is asked whether the hook has ended.
+TEST_P(HookOrdering, AJoinThatIsRepeatedDuringARevertStillAddsTheMember) {
+  take(HookVerb::kJoin, 8, false);
+  change("shards", 3, 5);
+  clock.advance(std::chrono::seconds(60));
+  agents.update();
+  take(HookVerb::kJoin, 8);
+  spec["shards"] = 2;
+  apply();
+  unready = {"db-0-0", "db-0-1"};  // The removal cannot begin, so no pod is marked for it.
+  kubelet();
+  runFor(5);
+  unready.clear();
+  change("shards", 3, 60);
+  EXPECT_THAT(agents.members, Contains("db-2-0"));
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
+TEST_P(HookOrdering, APeerRemovesAMemberWhoseLeaveFailsSlowly) {
+  change("replicas", 3);
+  agents.outcome = [](const HookRequest& request) {
+    return SimulatedAgents::Outcome{std::chrono::seconds(8),
+                                    request.agent.meta.uid != request.subject.meta.uid};
+  };
+  change("replicas", 2, 280);
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  runFor(80);
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+  EXPECT_THAT(agents.members, Not(Contains("db-0-2")));
 }
 
 TEST_P(HookOrdering, ARevertKeepsAShardWhoseHookRefuses) {
@@ -304,6 +350,16 @@ TEST_P(HookOrdering, ADrainedLeaderDoesNotHandOverToAMemberThatIsLeaving) {
   asAnotherClient([&] { cluster.remove({statefulgroup::Resource::kPods, "ns", "db-0-0"}, {}); });
   runFor(5);
   EXPECT_EQ(roleOf("db-0-1"), "leader");
+}
+
+TEST_P(HookOrdering, ADrainedLeaderDoesNotHandOverToAMemberThatLeavesNext) {
+  change("replicas", 4);
+  take(HookVerb::kLeave, 100);
+  change("replicas", 2);
+  view.nodes["node-of-db-0-0"].unschedulable = true;
+  view.nodes["node-of-db-0-1"].unschedulable = true;
+  runFor(5);
+  EXPECT_EQ(roleOf("db-0-0"), "leader");
 }
 
 TEST_P(HookOrdering, ARemovalDoesNotHoldUpTheDrainOfAFollower) {

@@ -66,6 +66,27 @@ TEST_F(MemberHooksTest, EachHookHasATimeoutOfItsOwn) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1"));
 }
 
+// Like stowage-agent, this agent reports a slow gate's result once, and then runs the gate again.
+TEST_F(MemberHooksTest, ASlowHealthGateDoesNotPreventAnUpdateInPlace) {
+  bool is_running = false;
+  hooks.answer = [&](const HookRequest& request) -> HookAnswer {
+    if (request.verb != HookVerb::kPreDisruption || std::exchange(is_running, !is_running))
+      return {};
+    return {HookAnswer::Kind::kWorking, "the hook is running"};
+  };
+  const auto with_gate = [](const std::string& image) {
+    return hook(withImage(image, "InPlaceOnly"), "healthGates", "HTTP");
+  };
+  put(1, 3, with_gate("example.test/db:1"));
+  cluster.putGroup("db", groupSpec(1, 3, with_gate("example.test/db:2")));
+  for (int round = 0; round < 60; ++round) {
+    pass();
+    kubelet();
+    clock.advance(std::chrono::seconds(5));
+  }
+  EXPECT_EQ(status()["updatedReplicas"], 3);
+}
+
 TEST_F(MemberHooksTest, EachReconcileWaitsForAtMostOneHangingAgent) {
   Json more = hook({}, "healthGates", "HTTP");
   put(4, 3, more);
