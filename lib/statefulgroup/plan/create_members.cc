@@ -206,7 +206,7 @@ Outcome createMembers(PlanDraft& draft) {
   const bool one_by_one = joinsOneByOne(draft);
   // A member that cannot join blocks new members, but not those that have joined before.
   bool joining = one_by_one && draft.any([&](const Member& member) {
-    return isJoining(member, draft.spec) && !leavesWithoutJoining(member, draft.spec);
+    return isJoining(member, draft.spec) && !isLeaving(member, draft.spec);
   });
   std::vector<int> slots = slotsOf(draft.shard);
   bool acted = false;
@@ -218,8 +218,7 @@ Outcome createMembers(PlanDraft& draft) {
       continue;
     }
     if (member.hasPod()) {
-      const bool is_skipped =
-          leavesWithoutJoining(member, draft.spec) && draft.any(hasBeenAvailable);
+      const bool is_skipped = isLeaving(member, draft.spec) && draft.any(hasBeenAvailable);
       held = held || (in_order && !member.available() && !is_skipped);
       continue;
     }

@@ -100,8 +100,8 @@ bool hasBegunToLeave(const Member& member, const Spec& spec) {
          member.operation->kind == OperationKind::kScaleIn;
 }
 
-bool leavesWithoutJoining(const Member& member, const Spec& spec) {
-  return hasUndeletedPod(member) && hasBegunToLeave(member, spec) && !member.agent.joined;
+bool isLeaving(const Member& member, const Spec& spec) {
+  return hasUndeletedPod(member) && hasBegunToLeave(member, spec);
 }
 
 bool knowsNewestTermAlone(const ShardView& shard, const Member& member) {

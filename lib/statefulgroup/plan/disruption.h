@@ -34,8 +34,9 @@ bool mayLeave(const ShardView& shard, const Member& member, const kubeapi::group
 // An agent may have removed the member from the consensus already: its pod is deleted even if the
 // member is wanted again, and the next one joins as a new member.
 bool hasBegunToLeave(const Member& member, const kubeapi::group::Spec& spec);
-// Such a member is not asked to join, so it may never become ready. No rule may wait for it.
-bool leavesWithoutJoining(const Member& member, const kubeapi::group::Spec& spec);
+// Returns whether such a member still has its pod. It is not asked to join and may have left
+// already, so it may never become ready. No rule may wait for it without a limit.
+bool isLeaving(const Member& member, const kubeapi::group::Spec& spec);
 
 // Returns whether the member, which no longer leads or cannot be asked, has reported a higher term
 // than all others. It is false for a shard's only member, since no peer with older data could take

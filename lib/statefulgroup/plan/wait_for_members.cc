@@ -7,6 +7,7 @@
 
 #include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/plan_draft.h"
+#include "statefulgroup/plan/recreate_revision.h"
 #include "statefulgroup/plan/roles.h"
 #include "statefulgroup/plan/step_by_hand.h"
 
@@ -84,9 +85,20 @@ bool waitsForSuccessor(PlanDraft& draft, const Member& member) {
   return true;
 }
 
+// A member that is wanted again gets some time to recover, because its agent may still refuse to
+// leave. After that, a peer removes it.
+bool leavesWithoutRecovering(PlanDraft& draft, const Member& member) {
+  if (!isLeaving(member, draft.spec)) return false;
+  if (!member.agent.joined) return true;
+  if (!member.wanted || member.available()) return false;
+  const base::Duration away = draft.unavailableFor(member);
+  if (away < kRecoveryGrace) draft.requeueAfter(kRecoveryGrace - away);
+  return away >= kRecoveryGrace;
+}
+
 bool waitsFor(PlanDraft& draft, const Member& member) {
   if (waitsForSuccessor(draft, member)) return true;
-  if (leavesWithoutJoining(member, draft.spec)) return false;
+  if (leavesWithoutRecovering(draft, member)) return false;
   const auto open = blockingHook(member, draft.spec);
   if (open && member.available()) {
     draft.waitFor(fmt::format("{} has not {} yet", draft.podOf(member),

@@ -287,6 +287,23 @@ TEST_P(HookOrdering, AMemberThatMustLeaveAfterARevertedRemovalDoesNotBlockAScale
   EXPECT_EQ(differenceFromSpec(cluster), "");
 }
 
+// As in etcd, a member that has left never becomes ready again in the same pod.
+TEST_P(HookOrdering, ARevertedScaleInReplacesAMemberThatIsUnreadyAfterItsLeave) {
+  spec["retainedClaimPolicy"] = "Reuse";
+  change("replicas", 3);
+  take(HookVerb::kLeave, 20);
+  change("replicas", 2);
+  unready = {"db-0-2"};
+  kubelet();
+  change("replicas", 3, 20);
+  EXPECT_THAT(takeRemovals(), Not(Contains("db-0-2")));
+  runFor(120);
+  EXPECT_THAT(takeRemovals(), Contains("db-0-2"));
+  unready.clear();
+  runFor(10);
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
 // The new operator does not know that the join has failed. If it asks, an agent of version 0.4.0
 // runs the hook again.
 TEST_P(HookOrdering, AFailedJoinDoesNotRunAgainAfterTheMemberHasLeft) {
