@@ -106,7 +106,7 @@ kubeapi::hooks::Request AgentCalls::factsFor(const Question& question) const {
   if (question.cancelled && question.verb == HookVerb::kJoin &&
       shard->index >= facts.desired_shards && !question.id.ends_with(kJoinedDuringRemoval)) {
     facts.desired_shards = shard->index + 1;
-    facts.new_shard = true;
+    facts.new_shard = question.id.ends_with(kNewShardSuffix);
   }
   if (question.candidate != nullptr) facts.candidate = question.candidate->pod->meta.name.str();
   return facts;

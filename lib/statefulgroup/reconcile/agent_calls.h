@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "statefulgroup/plan/shard_view.h"
@@ -13,6 +14,9 @@
 #include "statefulgroup/reconcile/group_context.h"
 
 namespace stowage::statefulgroup {
+
+// Ends the id of a `join` in a new shard, so that a repeated call can pass the same `newShard`.
+inline constexpr std::string_view kNewShardSuffix = "/new-shard";
 
 // Returns the key under which HookStates tracks a call.
 std::string questionKey(HookVerb verb, const std::string& id);

@@ -8,6 +8,7 @@
 
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/roles.h"
+#include "statefulgroup/plan/shard_lifecycle.h"
 #include "statefulgroup/reconcile/live_objects.h"
 
 namespace stowage::statefulgroup {
@@ -260,6 +261,7 @@ ActionResult MemberHooks::afterStart(Replica replica, const kubeapi::MemberPod& 
   // The hook may do nothing in a shard that is being removed, so that success must not count later.
   if (join && replica.shard >= context_.observed.desiredShards())
     id += fmt::format("/{}", kJoinedDuringRemoval);
+  if (join && isNewShard(context_.observed, replica.shard)) id += kNewShardSuffix;
   const auto& membership = context_.group.spec.membership;
   const Member* member = calls_.find(replica).member;
   HookAnswer answer;

@@ -115,6 +115,22 @@ TEST_P(HookOrdering, AJoinThatIsRepeatedDuringARevertStillAddsTheMember) {
   EXPECT_EQ(differenceFromSpec(cluster), "");
 }
 
+// A join with newShard would move data while shard 2 is being emptied, which TearDown() reports.
+TEST_P(HookOrdering, AJoinThatIsRepeatedInAnOldShardDoesNotAddTheShardAgain) {
+  change("shards", 3);
+  take(HookVerb::kRemoveShard, 100);
+  change("shards", 2);
+  take(HookVerb::kJoin, 0, false);
+  cluster.end("db-1-1", "Failed");
+  runFor(10);
+  ASSERT_THAT(agents.started, Contains("join db-1-1"));
+  restart();
+  take(HookVerb::kJoin, 0);
+  take(HookVerb::kRemoveShard, 0);
+  change("shards", 1, 120);
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
 TEST_P(HookOrdering, APeerRemovesAMemberWhoseLeaveFailsSlowly) {
   change("replicas", 3);
   agents.outcome = [](const HookRequest& request) {
