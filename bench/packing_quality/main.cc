@@ -15,6 +15,7 @@
 
 #include "base/parse_number.h"
 #include "packing_quality/clusters.h"
+#include "packing_quality/jobs.h"
 #include "packing_quality/parallel.h"
 #include "packing_quality/pinned.h"
 #include "packing_quality/report.h"
@@ -30,8 +31,9 @@ namespace stowage::packing_quality {
 namespace {
 
 constexpr const char* kUsage = R"(usage: packing_quality [OPTIONS]
-  --data FOLDER         the traces: it holds openb, dlrm2025 and azure2017
-  --parts NAME,NAME     of traces, openb, gangs, compaction, dlrm, clusters, pinned, selection (all)
+  --data FOLDER         the traces: it holds openb, dlrm2025, azure2017 and jobs
+  --parts NAME,NAME     of traces, openb, gangs, compaction, dlrm, jobs, job-variants, clusters,
+                        pinned, selection (all but job-variants)
   --policies NAME,NAME  for the parts that replay a trace, such as Packing/Pack,FGD
   --seeds N             the number of runs (10)
   --first-seed S        (1)
@@ -39,6 +41,9 @@ constexpr const char* kUsage = R"(usage: packing_quality [OPTIONS]
   --out FILE            the results of openb as JSON
   --threads N           (all cores)
 )";
+
+constexpr const char* kDefaultParts =
+    "traces,openb,gangs,compaction,dlrm,jobs,clusters,pinned,selection";
 
 struct Options {
   std::string data;
@@ -50,7 +55,7 @@ struct Options {
   std::vector<const replay::PolicyEntry*> compacting;
   std::vector<const replay::PolicyEntry*> named;  // by --policies
   replay::TimeRange range = {.from = 0.5, .to = 1};
-  std::string parts = "traces,openb,gangs,compaction,dlrm,clusters,pinned,selection";
+  std::string parts = kDefaultParts;
   std::size_t threads = std::max(std::thread::hardware_concurrency(), 1U);
 
   [[nodiscard]] bool has(const std::string& part) const {
@@ -249,6 +254,19 @@ bool runTraces(const Options& options) {
   return status.ok() || failed(status);
 }
 
+bool runJobs(const Options& options) {
+  // A folder without these traces is an error only if --parts asks for them.
+  if (options.parts == kDefaultParts && !std::filesystem::exists(options.data + "/jobs")) {
+    std::fprintf(stderr, "Without %s/jobs, the part jobs is left out.\n", options.data.c_str());
+    return true;
+  }
+  const JobOptions jobs{options.data, options.first_seed, options.seeds, options.threads};
+  base::Status status;
+  if (options.has("jobs")) status = printJobs(jobs);
+  if (status.ok() && options.has("job-variants")) status = printJobVariants(jobs);
+  return status.ok() || failed(status);
+}
+
 bool parse(int argc, char** argv, Options& options) {
   for (int i = 1; i + 1 < argc; i += 2) {
     const std::string flag = argv[i];
@@ -299,6 +317,7 @@ int main(int argc, char** argv) {
                            options.has("compaction") || !options.out.empty();
   if (!options.data.empty() && needs_openb && !runOpenb(options)) return 1;
   if (!options.data.empty() && options.has("dlrm") && !runDlrm(options)) return 1;
+  if (!options.data.empty() && !runJobs(options)) return 1;
   if (options.has("clusters")) printClusters(options.first_seed, options.seeds, options.threads);
   if (options.has("pinned")) printPinned(options.first_seed, options.seeds, options.threads);
   if (options.has("selection")) printSelection(options.first_seed, options.seeds);
