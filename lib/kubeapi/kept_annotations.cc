@@ -40,4 +40,11 @@ bool isKeptAnnotation(std::string_view key) {
   return std::find(kKeys.begin(), kKeys.end(), key) != kKeys.end();
 }
 
+bool isKeptJobName(std::string_view key, std::string_view value) {
+  constexpr std::size_t kLongest = 1024;
+  static constexpr std::array kKeys = {kGitLabProject, kGitLabJob, kBuildkitePipeline,
+                                       kBuildkiteStep, kJenkinsRun};
+  return value.size() <= kLongest && std::ranges::find(kKeys, key) != kKeys.end();
+}
+
 }  // namespace stowage::kubeapi

@@ -37,6 +37,12 @@ inline constexpr std::string_view kPodDeletionCost = "controller.kubernetes.io/p
 inline constexpr std::string_view kDeploymentRevision = "deployment.kubernetes.io/revision";
 inline constexpr std::string_view kDesiredReplicas = "deployment.kubernetes.io/desired-replicas";
 inline constexpr std::string_view kReplicasWithSurge = "deployment.kubernetes.io/max-replicas";
+// CI systems name a pod's job in these.
+inline constexpr std::string_view kGitLabProject = "project.runner.gitlab.com/id";
+inline constexpr std::string_view kGitLabJob = "job.runner.gitlab.com/name";
+inline constexpr std::string_view kBuildkitePipeline = "buildkite.com/pipeline-slug";
+inline constexpr std::string_view kBuildkiteStep = "buildkite.com/step-key";
+inline constexpr std::string_view kJenkinsRun = "runUrl";
 inline constexpr std::string_view kOwnPrefix = "stowage.dev/";
 inline constexpr std::string_view kKoordinatorGangPrefix = "gang.scheduling.koordinator.sh/";
 
@@ -44,5 +50,7 @@ inline constexpr std::string_view kKoordinatorGangPrefix = "gang.scheduling.koor
 inline constexpr std::size_t kMaxAnnotationValue = 64 * 1024;
 
 bool isKeptAnnotation(std::string_view key);
+// The name of a job is only a hint, so a long one is dropped instead of making the pod an error.
+bool isKeptJobName(std::string_view key, std::string_view value);
 
 }  // namespace stowage::kubeapi

@@ -26,7 +26,12 @@ void readOwner(JsonReading& reading, JsonElement element, OwnerReference& out) {
 void readAnnotations(JsonReading& reading, JsonElement element, Labels& out) {
   std::vector<Labels::Entry> kept;
   readObject(reading, element, [&](std::string_view key, JsonElement value) {
-    if (!isKeptAnnotation(key)) return;
+    if (!isKeptAnnotation(key)) {
+      std::string_view name;
+      if (value.get(name) == simdjson::SUCCESS && isKeptJobName(key, name))
+        kept.emplace_back(key, name);
+      return;
+    }
     const auto text = readText(reading, value);
     if (text && text->size() > kMaxAnnotationValue) reading.fail("annotation longer than 64 KiB");
     if (text && reading.ok()) kept.emplace_back(key, *text);

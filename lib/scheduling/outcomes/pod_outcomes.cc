@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "conventions/job_names.h"
 #include "conventions/pod_marks.h"
 #include "kubeapi/owners.h"
 
@@ -22,18 +23,6 @@ constexpr base::Duration kLongUnready = std::chrono::minutes(1);
 constexpr std::int32_t kCrashLoop = 3;
 // A pod that has been ready for this long counts as running successfully.
 constexpr base::Duration kLongReady = std::chrono::minutes(1);
-// CronJobs append the minutes since 1970.
-constexpr std::size_t kDigitsOfRun = 8;
-
-// Source of the alphabet and the length: apimachinery util/rand, apiserver storage/names.
-std::string_view withoutRandomSuffix(std::string_view name) {
-  constexpr std::size_t kLength = 5;
-  constexpr std::string_view kAlphabet = "bcdfghjklmnpqrstvwxz2456789";
-  if (name.size() <= kLength) return name;
-  const std::string_view suffix = name.substr(name.size() - kLength);
-  const bool random = suffix.find_first_not_of(kAlphabet) == std::string_view::npos;
-  return random ? name.substr(0, name.size() - kLength) : name;
-}
 
 std::string nameOf(const Pod& pod) {
   const kubeapi::OwnerReference* controller = kubeapi::controllerOf(pod.meta);
@@ -130,20 +119,13 @@ void learnFailure(NodeOutcomes& outcomes, const base::Clock& clock, const Pod& p
 
 }  // namespace
 
-std::string_view withoutRun(std::string_view name) {
-  const std::size_t end = name.find_last_not_of("0123456789");
-  const bool numbered =
-      end != std::string_view::npos && name[end] == '-' && name.size() - end > kDigitsOfRun;
-  return numbered && end > 0 ? name.substr(0, end) : name;
-}
-
 Workload workloadOf(const Pod& pod) {
   const kubeapi::OwnerReference* controller = kubeapi::controllerOf(pod.meta);
   if (controller == nullptr) {
-    return {pod.meta.ns, Symbol(withoutRandomSuffix(pod.meta.name.view()))};
+    return {pod.meta.ns, Symbol(conventions::withoutRandomSuffix(pod.meta.name.view()))};
   }
   if (controller->kind.view() == "Job") {
-    const std::string_view name = withoutRun(controller->name.view());
+    const std::string_view name = conventions::withoutRun(controller->name.view());
     if (name != controller->name.view())
       return {pod.meta.ns, Symbol("CronJob/" + std::string(name))};
   }

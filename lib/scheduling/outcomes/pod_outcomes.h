@@ -2,17 +2,12 @@
 // record them in NodeOutcomes. Pods of every scheduler count.
 #pragma once
 
-#include <string_view>
-
 #include "base/clock.h"
 #include "kubeapi/pod.h"
 #include "scheduling/cache/node_info.h"
 #include "scheduling/outcomes/node_outcomes.h"
 
 namespace stowage::scheduling {
-
-// The name of a Job without the number that a CronJob appends for each run.
-std::string_view withoutRun(std::string_view name);
 
 // Returns the pod's workload, which is usually its controller. All runs of a CronJob form one
 // workload. So do pods without a controller whose names differ only in the five random characters

@@ -4,8 +4,8 @@
 #include <set>
 #include <string_view>
 
+#include "conventions/job_names.h"
 #include "kubeapi/owners.h"
-#include "scheduling/outcomes/pod_outcomes.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -49,7 +49,7 @@ std::string ownerKey(const kubeapi::Pod& pod) {
   const std::string_view kind = controller->kind.view();
   std::string_view name = controller->name.view();
   if (kind == "ReplicaSet") name = withoutTemplateHash(name, pod.meta.labels);
-  if (kind == "Job") name = withoutRun(name);
+  if (kind == "Job") name = conventions::withoutRun(name);
   return ownerText(kind, pod, name);
 }
 
