@@ -1,7 +1,7 @@
 // Decisions per second through the whole Scheduler (cache, queue, filters, scores, assume, bind
 // answer, confirmation by the watch) with ports that do nothing. Pods of 20 shapes come; old ones
-// leave, so that the cluster stays about half full. Plain pods, and the same with rules between
-// pods.
+// leave, so that the cluster stays about half full. Plain pods, and the same as replicas, as jobs,
+// and with rules between pods.
 #include <benchmark/benchmark.h>
 
 #include <cstdint>
@@ -31,6 +31,17 @@ class LastBinder final : public scheduling::Binder {
   }
   scheduling::BindRequest last;
   std::uint64_t count = 0;
+};
+
+// Its wall time is set by hand, so that jobs get ordinary durations.
+struct HurriedClock final : base::Clock {
+  [[nodiscard]] base::SteadyTime now() const override { return system.now(); }
+  [[nodiscard]] base::WallTime wallNow() const override { return wall_time; }
+  bool sleepUntil(base::SteadyTime deadline, const std::stop_token& stop) override {
+    return system.sleepUntil(deadline, stop);
+  }
+  base::SystemClock system;
+  base::WallTime wall_time = system.wallNow();
 };
 
 kubeapi::NodePtr makeNode(int number) {
@@ -71,6 +82,16 @@ std::shared_ptr<kubeapi::Pod> makeReplica(std::uint64_t number) {
   return pod;
 }
 
+// The same, as the runs of 200 CronJobs.
+std::shared_ptr<kubeapi::Pod> makeJob(std::uint64_t number) {
+  auto pod = makePod(number);
+  const std::string job =
+      "report-" + std::to_string(number % 200) + "-" + std::to_string(29'000'000 + number / 200);
+  pod->meta.owners.push_back({"batch/v1", "Job", job, job, true});
+  pod->spec.runs_to_completion = true;
+  return pod;
+}
+
 // The same, of 50 applications; a quarter spreads over zones, a quarter keeps one pod per host.
 std::shared_ptr<kubeapi::Pod> makeMixedPod(std::uint64_t number) {
   auto pod = makePod(number);
@@ -98,7 +119,7 @@ using MakePod = std::shared_ptr<kubeapi::Pod> (*)(std::uint64_t);
 // One iteration: a pod comes, is decided, its bind is answered, the watch shows it, an old one
 // goes.
 void scheduleAPod(benchmark::State& bench, MakePod make) {
-  base::SystemClock clock;
+  HurriedClock clock;
   LastBinder binder;
   scheduling::SchedulerOptions options;
   options.profiles = {scheduling::defaultProfile("stowage-scheduler")};
@@ -109,6 +130,7 @@ void scheduleAPod(benchmark::State& bench, MakePod make) {
   std::deque<kubeapi::PodPtr> running;
   std::uint64_t number = 0;
   const auto place = [&] {
+    clock.wall_time += std::chrono::milliseconds(25);
     auto pod = make(number++);
     const std::uint64_t bound_before = binder.count;
     scheduler.handle(scheduling::PodChange{nullptr, pod});
@@ -118,6 +140,7 @@ void scheduleAPod(benchmark::State& bench, MakePod make) {
     scheduler.handle(scheduling::BindAnswer{binder.last, scheduling::BindOutcome::kBound, ""});
     auto bound = std::make_shared<kubeapi::Pod>(*pod);
     bound->spec.node_name = binder.last.node;
+    bound->status.start_time = clock.wallNow();
     scheduler.handle(scheduling::PodChange{pod, bound});
     running.push_back(std::move(bound));
   };
@@ -138,6 +161,7 @@ void sizes(benchmark::internal::Benchmark* bench) {
 }
 BENCHMARK_CAPTURE(scheduleAPod, plain, &makePod)->Apply(sizes)->Iterations(50000);
 BENCHMARK_CAPTURE(scheduleAPod, replicas, &makeReplica)->Apply(sizes)->Iterations(50000);
+BENCHMARK_CAPTURE(scheduleAPod, jobs, &makeJob)->Apply(sizes)->Iterations(50000);
 BENCHMARK_CAPTURE(scheduleAPod, mixed, &makeMixedPod)->Apply(sizes)->Iterations(10000);
 
 // Unschedulable pods wait while others come and go: the price of wake-ups.

@@ -9,6 +9,7 @@
 #include "explain/bound_pods.h"
 #include "explain/details.h"
 #include "explain/devices.h"
+#include "explain/duration_notes.h"
 #include "explain/gang_notes.h"
 #include "explain/missing_input.h"
 #include "explain/object_text.h"
@@ -231,6 +232,7 @@ void explainPending(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   rankNodes(found, found.chosen, out);
   out.groups = groupsOf(facts, *pod, found.nodes);
   if (!found.selection.empty()) out.notes.push_back(found.selection);
+  noteDuration(found, out);
   noteAvoided(found.avoided, "Pods have failed on {} lately", out);
   noteAvoided(found.avoided_by_all.hot, "The real usage of {} is high", out);
   noteAvoided(found.avoided_by_all.emptying, "The rebalancer is emptying {}", out);

@@ -5,6 +5,7 @@
 
 #include "explain/bound_pods.h"
 #include "explain/details.h"
+#include "explain/duration_notes.h"
 #include "explain/object_text.h"
 #include "explain/ranking.h"
 #include "kubeapi/owners.h"
@@ -116,6 +117,7 @@ void explainPlaced(simulation::VirtualCluster& cluster, const ClusterFacts& fact
   out.groups = groupsOf(facts, *pod, found.nodes);
   rankNodes(found, out.node, out);
   if (!found.selection.empty()) out.notes.push_back(found.selection);
+  noteDuration(found, out);
   if (const auto gang = scheduling::gangKeyOf(*pod))
     out.notes.push_back(fmt::format(
         "It belongs to the gang {}. This answer judges the pod alone, without the gang's topology.",

@@ -1,4 +1,7 @@
+#include <fmt/format.h>
+
 #include <chrono>
+#include <span>
 #include <unordered_map>
 #include <utility>
 
@@ -64,6 +67,15 @@ void encodeFailures(const NodeOutcomes::Saved& saved, kubeapi::JsonOut& out) {
   out.number("failsForMilliseconds", inMilliseconds(saved.fails_for));
 }
 
+void encodeDurations(std::uint64_t kind, const placement::RunHistory& history,
+                     kubeapi::JsonOut& out) {
+  out.text("kind", fmt::format("{:016x}", kind));
+  out.number("runs", history.runs);
+  std::span<const std::uint16_t> shares = history.shares;
+  while (!shares.empty() && shares.back() == 0) shares = shares.first(shares.size() - 1);
+  out.numbers("shares", shares);
+}
+
 void encodeState(const snapshot::Snapshot& snapshot, kubeapi::JsonOut& out) {
   const SchedulerMemory& memory = snapshot.memory;
   out.text("apiVersion", kStateApiVersion);
@@ -78,6 +90,8 @@ void encodeState(const snapshot::Snapshot& snapshot, kubeapi::JsonOut& out) {
   if (!snapshot.profiles.empty()) out.text("configuration", configurationOf(snapshot));
   out.objects("arrivals", memory.arrivals, [&](const auto& each) { encodeArrivals(each, out); });
   out.objects("failures", memory.failures, [&](const auto& each) { encodeFailures(each, out); });
+  out.objects("jobDurations", memory.durations,
+              [&](const auto& each) { encodeDurations(each.first, each.second, out); });
   out.texts("hotNodes", memory.avoided_by_all.hot);
   out.texts("emptyingNodes", memory.avoided_by_all.emptying);
   out.texts("triedPods", memory.tried);

@@ -11,6 +11,7 @@
 
 #include "placement/cluster_state.h"
 #include "placement/score_columns.h"
+#include "placement/selection/best_few.h"
 #include "placement/selection/first.h"
 
 namespace stowage::placement {
@@ -39,6 +40,8 @@ class ScoreIndex {
   // Returns the node that selectFirst() would select. `except` counts for the normalisation, but is
   // never selected.
   [[nodiscard]] Choice best(NodeIndex except = kNoNode) const;
+  // Returns the best of the nodes whose sum is `score`.
+  [[nodiscard]] BestFew bestFew(std::int64_t score) const;
   // Sets `out` to the total scores of `candidates`, which must be feasible and sorted. `extra` is
   // empty, or has points to add for each candidate.
   void totals(std::span<const NodeIndex> candidates, std::span<const std::int64_t> extra,

@@ -116,6 +116,7 @@ class VirtualCluster::Impl {
     all.seed = options.seed;
     all.max_shapes = options.max_shapes;
     all.simulated = true;
+    all.learns_durations = options.learns_durations;
     all.missing_claim_delay = {};
     return all;
   }

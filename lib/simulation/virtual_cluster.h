@@ -44,6 +44,7 @@ struct VirtualClusterOptions {
   std::size_t max_shapes = 4096;
   // What a running scheduler knew beside the objects; null: nothing. Only the constructor reads it.
   const scheduling::SchedulerMemory* memory = nullptr;
+  bool learns_durations = false;  // Set it if jobs are removed only when they have really ended.
 };
 
 // What became of a pod.

@@ -36,6 +36,7 @@ profiles:
       kind: PackingArgs
       mode: Pack
       spreadReplicas: true
+      packByDuration: false
       spareCapacityPercent: 10
       imbalanceWeight: 1.5
       instanceTypePrices: {large: 2.5}

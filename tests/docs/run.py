@@ -37,7 +37,7 @@ BUILD = pathlib.Path(ARGUMENTS[0] if ARGUMENTS else "build/dev").resolve()
 CONTROLPLANE = str(ROOT / "tests/controlplane/controlplane.sh")
 TOOLS = str(ROOT / "tests/tools/tools.sh")
 PAGES = ("docs/guides/explain.md", "docs/start/quick-start.md", "docs/guides/savings.md", "docs/guides/operations.md", "docs/guides/placement.md", "docs/guides/migration.md",
-         "docs/reference/configuration.md", "docs/reference/versions.md")
+         "docs/reference/configuration.md", "docs/reference/versions.md", "docs/guides/jobs.md")
 LIMIT = 300  # seconds that one block may take
 NAMESPACE = "stowage-system"
 

@@ -57,10 +57,12 @@ class ControlPlane(contextlib.ExitStack):
         run(CONTROLPLANE, "build", "kube-scheduler")
         self.control("start-scheduler")
 
-    def start_stowage(self, build: pathlib.Path, *flags: object, config: str = "", port: int = 0) -> None:
+    def start_stowage(
+        self, build: pathlib.Path, *flags: object, config: str = "", port: int = 0, leader_elect: bool = False
+    ) -> None:
         """Starts the scheduler with its own permissions. It logs to scheduler.log."""
         words = [build / "cmd/scheduler/stowage-scheduler", "--kubeconfig", self.control("scheduler-identity"), *flags]
-        words += ["--leader-elect=false", "--bind-address=127.0.0.1", f"--secure-port={port}"]
+        words += [f"--leader-elect={str(leader_elect).lower()}", "--bind-address=127.0.0.1", f"--secure-port={port}"]
         if config:
             (self.folder / "scheduler.yaml").write_text(config)
             words += ["--config", self.folder / "scheduler.yaml"]

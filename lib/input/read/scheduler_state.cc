@@ -74,6 +74,21 @@ NodeOutcomes::Saved failuresOf(const nlohmann::json& object) {
   return saved;
 }
 
+base::Status readDurations(const nlohmann::json& state, SchedulerMemory& memory) {
+  for (const nlohmann::json& each : arrayAt(state, "jobDurations")) {
+    const auto kind = base::parseNumber<std::uint64_t>(each.value("kind", ""), 16);
+    const nlohmann::json& shares = arrayAt(each, "shares");
+    if (!kind || shares.size() > placement::kRunTimeSteps)
+      return base::invalid("an entry needs a hexadecimal kind, and at most 24 shares");
+    placement::RunHistory& history =
+        memory.durations.emplace_back(*kind, placement::RunHistory()).second;
+    history.runs = each.value("runs", std::uint8_t{0});
+    std::ranges::transform(shares, history.shares.begin(),
+                           [](const nlohmann::json& share) { return share.get<std::uint16_t>(); });
+  }
+  return {};
+}
+
 std::optional<int> minorIn(const std::string& version) {
   return version.starts_with("1.") ? base::parseNumber<int>(version.substr(2)) : std::nullopt;
 }
@@ -102,6 +117,8 @@ base::Status readStateMembers(const nlohmann::json& state, snapshot::Snapshot& s
   SchedulerMemory& memory = snapshot.memory = {};
   if (base::Status read = readArrivals(state, memory); !read.ok())
     return read.withPrefix("arrivals");
+  if (base::Status read = readDurations(state, memory); !read.ok())
+    return read.withPrefix("jobDurations");
   for (const nlohmann::json& each : arrayAt(state, "failures"))
     memory.failures.push_back(failuresOf(each));
   for (const auto& [field, list] : {std::pair("triedPods", &memory.tried),

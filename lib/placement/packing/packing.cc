@@ -2,6 +2,7 @@
 //
 //   cost = fullness + opening + stranding + fragmentation       How well does the pod fit here?
 //        + demand + last node + pinning + partitions            What does it take from other pods?
+//        + node time (run_time.h)                               How long does a job keep the node?
 //        + the strict rules that it breaks
 //
 // `fullness` is the idea of MostAllocated. The other terms correct what that policy ignores: nodes
@@ -62,6 +63,7 @@ constexpr auto kStrictRules = std::to_array<PointRange>({
     {500'000, 600'000},        // kLeaveRoomToReturn
     {10'000'000, 10'000'000},  // kUsePreferredDevices
 });
+static_assert(kStrictRules.front().slightly_broken == kLeastCostOfStrictRule);
 static_assert(std::ranges::adjacent_find(kStrictRules,
                                          [](const PointRange& rule, const PointRange& next) {
                                            return rule.fully_broken > next.slightly_broken;

@@ -4,6 +4,9 @@
 
 namespace stowage::placement {
 
+// A node that costs this much breaks a strict rule. The weighted terms stay below it.
+inline constexpr int kLeastCostOfStrictRule = 50'000;
+
 struct PackingTerms {
   double fragmentation = 0;
   double stranding = 0;

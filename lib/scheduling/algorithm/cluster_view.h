@@ -16,6 +16,8 @@
 
 namespace stowage::scheduling {
 
+class NodeOutlook;
+
 struct ClusterView {
   // A decision tries placements on the real cache (cache/trial.h) and takes them back.
   ClusterCache& cache;
@@ -27,6 +29,7 @@ struct ClusterView {
   const base::Clock& clock;
   const AvoidedByAll* avoided_by_all = &kNoneAvoided;
   const Vacancies* vacancies = nullptr;
+  NodeOutlook* outlook = nullptr;  // If this is null, the durations of jobs are ignored.
   // The pod replaces one that the rebalancer moves, and has taken over the capacity reserved for
   // it.
   bool has_reservation = false;

@@ -172,6 +172,7 @@ DecisionOutcome runPhases(ClusterView& view, ProfileRunner& profile, const PodTo
   }
   const AvoidedNodes avoided = nodesToAvoid(view, pod.pod);
   Attempt attempt{.pod = pod.pod, .shape = pod.shape, .avoided = avoided, .gang = pod.gang};
+  attempt.outlook = view.outlook;
 
   if (auto rejected = runPreFilter(profile, attempt, stats)) {
     stats.ended_at = view.clock.now();

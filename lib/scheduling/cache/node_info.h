@@ -14,6 +14,7 @@
 
 namespace stowage::scheduling {
 
+struct JobEstimate;
 struct NodeInfo;
 
 // Classifies a pod by whether it keeps its node in use.
@@ -37,6 +38,7 @@ struct CachedPod {
   std::uint32_t unbound_epoch = 0;  // When NodeBoundPods last found that it has a choice of nodes.
   std::shared_ptr<const ResolvedRequests> requests;
   std::vector<kubeapi::HostPort> ports;
+  mutable std::shared_ptr<JobEstimate> job = nullptr;  // NodeOutlook caches its estimate here.
 };
 
 struct NodeInfo {

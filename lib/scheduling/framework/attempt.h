@@ -14,6 +14,7 @@
 namespace stowage::scheduling {
 
 class BudgetLedger;
+class NodeOutlook;
 struct Gang;
 
 // Set when a gang plans to use the capacity that running pods will free when they finish. Pods of
@@ -44,6 +45,8 @@ struct Attempt {
   // These nodes are used only if no other node is feasible.
   std::span<const AvoidedNode> avoided = {};
   const GangAttempt* gang = nullptr;
+  NodeOutlook* outlook =
+      nullptr;  // If this is null, as in plans, the durations of jobs are ignored.
 
   [[nodiscard]] std::span<const placement::NodeIndex> domain() const {
     return gang == nullptr ? std::span<const placement::NodeIndex>() : gang->domain;

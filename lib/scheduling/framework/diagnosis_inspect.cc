@@ -4,6 +4,7 @@
 
 #include "scheduling/framework/diagnosis.h"
 #include "scheduling/framework/group_spreading.h"
+#include "scheduling/outcomes/node_outlook.h"
 
 namespace stowage::scheduling {
 
@@ -108,6 +109,8 @@ PodInspection Diagnosis::inspect(const Attempt& attempt,
   for (std::size_t i = 0; i < found.scores.size() && choice.node != placement::kNoNode; ++i)
     found.scores[i].terms =
         plugins_.scores[i]->describe(shape, cache_.view(cache_.nodeAt(choice.node)));
+  if (!feasible.empty() && search_.packsByDuration(attempt))
+    inspectDuration(attempt, feasible, found);
   if (!search_.scoresPeersOf(shape)) {
     found.selection =
         "Packing: other pods must follow this one, so it gets free capacity, and its preferences "
@@ -161,6 +164,31 @@ std::vector<ScoreFinding> Diagnosis::localScores(ShapeId id,
     }
   }
   return findings;
+}
+
+void Diagnosis::inspectDuration(const Attempt& attempt, std::span<const NodeIndex> feasible,
+                                PodInspection& found) {
+  DurationFinding& finding = found.duration.emplace();
+  NodeOutlook& outlook = *attempt.outlook;
+  const JobDurations& durations = outlook.durations();
+  if (durations.empty()) return;
+  const base::WallTime now = outlook.now();
+  const JobKinds kinds = kindsOf(attempt.pod);
+  const placement::Survival job = durations.of(kinds);
+  finding.seconds = placement::medianSeconds(job);
+  finding.runs = durations.runsOf(kinds);
+  for (const NodeIndex node : feasible) {
+    const auto& in_use = outlook.of(node, now);
+    finding.seconds_in_use[cache_.state().nodeName(node)] =
+        in_use ? placement::medianSeconds(*in_use) : 0;
+  }
+  if (search_.bestFitOfJob() == placement::kNoNode) return;
+  finding.best_fit = cache_.state().nodeName(search_.bestFitOfJob());
+  if (const auto& in_use = outlook.of(cache_.state().findNode(found.chosen), now)) {
+    std::string& terms = found.scores[placement::tieColumn(plugins_.columns)].terms;
+    terms += (terms.empty() ? "node time " : ", node time ") +
+             std::to_string(placement::NodeTimeCost(job, durations.ofAllJobs()).on(*in_use));
+  }
 }
 
 // Reports the SelectionPlugin's ranking as a score. A node's raw value is its rank, starting at 1,

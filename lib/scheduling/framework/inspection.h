@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -65,6 +66,16 @@ struct GangFinding {
   std::size_t fitting_anywhere = 0;  // What `fitting` would be without the topology key.
 };
 
+// What is expected of a job and of the nodes that fit it. All times are medians, and infinite if no
+// end is in sight.
+struct DurationFinding {
+  std::optional<double> seconds;  // It is absent if no duration has been learned.
+  int runs = 0;                   // The runs of this very job from which it was learned.
+  std::map<base::Symbol, double>
+      seconds_in_use;     // How long each node stays in use without the pod.
+  base::Symbol best_fit;  // The node that would be chosen without durations, if they were compared.
+};
+
 struct PodInspection {
   // Set if the pod uses an unsupported feature. All other fields are then empty.
   std::string refusal;
@@ -92,6 +103,8 @@ struct PodInspection {
   std::vector<base::Symbol> avoided;
   AvoidedByAll avoided_by_all;
   std::optional<GangFinding> gang;
+  std::optional<DurationFinding>
+      duration;  // It is absent unless the pod is packed by its duration.
 };
 
 struct InspectOptions {

@@ -192,6 +192,7 @@ Choice NodeSearch::decideAmongAll(const Attempt& attempt,
     addExtenderScores(attempt);
   }
   cached_results_.totals(attempt.shape, candidates_, extra_, totals_);
+  if (packsByDuration(attempt)) addNodeTimeToTotals(attempt);
   return selectFromTotals(attempt, feasible);
 }
 
@@ -207,7 +208,7 @@ Choice NodeSearch::choose(const Attempt& attempt, std::span<const NodeFilterResu
   const Shape& shape = shapes_.at(id);
   forgetIfStale(id);
   forgetScoresIfStale(id);
-  crowded_ = exposed_ = evicting_ = with_volumes_ = needed_ = kNoNode;
+  crowded_ = exposed_ = evicting_ = with_volumes_ = needed_ = best_fit_ = kNoNode;
   const bool inter_pod = plugins_.inter_pod.prepare(attempt, shape);
   if (inter_pod) spendOnAllNodes();
   if (!attempt.domain().empty()) return decideAmongAll(attempt, blocked);

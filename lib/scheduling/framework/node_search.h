@@ -126,6 +126,11 @@ class NodeSearch final : private placement::NodeRules {
   [[nodiscard]] placement::NodeIndex nodeWithVolumes() const { return with_volumes_; }
   // Like crowdedNode(), for a node whose free capacity is left for node-bound pods.
   [[nodiscard]] placement::NodeIndex neededNode() const { return needed_; }
+  // The node that the last decision would have taken without the term for node time, or kNoNode if
+  // that term did not apply.
+  [[nodiscard]] placement::NodeIndex bestFitOfJob() const { return best_fit_; }
+  // Returns whether the pod is a job whose duration counts, once it is known.
+  [[nodiscard]] bool packsByDuration(const Attempt& attempt) const;
 
   // How often each plugin was called. The caller may reset it.
   struct Evaluations {
@@ -154,6 +159,11 @@ class NodeSearch final : private placement::NodeRules {
   placement::Choice selectFromTotals(const Attempt& attempt, std::size_t feasible);
   placement::Choice selectFromIndex(const Attempt& attempt);
   placement::Choice selectByPlugin(const Attempt& attempt, const placement::Candidates& nodes);
+  // The term for the node time of a job (node_search_jobs.cc).
+  void chooseByNodeTime(const Attempt& attempt, placement::Choice& choice);
+  void addNodeTimeToTotals(const Attempt& attempt);
+  std::span<placement::ScoredNode> addNodeTime(const Attempt& attempt,
+                                               std::span<placement::ScoredNode> best);
   // The rules of ReplicaSpreading (node_search_spreading.cc).
   placement::Choice selectAndSpread(const Attempt& attempt);
   void spreadFromTotals(const Attempt& attempt, placement::Choice& choice);
@@ -182,6 +192,7 @@ class NodeSearch final : private placement::NodeRules {
   placement::NodeIndex evicting_ = placement::kNoNode;
   placement::NodeIndex with_volumes_ = placement::kNoNode;
   placement::NodeIndex needed_ = placement::kNoNode;
+  placement::NodeIndex best_fit_ = placement::kNoNode;
   // The last seen epochs of each shape's filters and scores. A new epoch invalidates cached
   // results.
   std::unordered_map<ShapeId, std::uint64_t> epochs_;

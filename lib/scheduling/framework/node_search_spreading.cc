@@ -56,6 +56,7 @@ Choice NodeSearch::selectAndSpread(const Attempt& attempt) {
   Choice choice = cached_results_.choose(attempt.shape);
   if (plugins_.spreading == nullptr || attempt.gang != nullptr || choice.feasible < 2)
     return choice;
+  if (packsByDuration(attempt)) chooseByNodeTime(attempt, choice);
   if (plugins_.spreading->roomTakenOn(shapes_.at(attempt.shape), choice.node).of_all > 0)
     return decideAmongAll(attempt, {});
   plugins_.spreading->setPod(attempt.pod);

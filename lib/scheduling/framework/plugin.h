@@ -167,6 +167,8 @@ class ScorePlugin {
   // Returns whether raw values decide between nodes whose weighted sums are equal
   // (placement::ScoreColumn).
   [[nodiscard]] virtual bool rawBreaksTies() const { return false; }
+  // Returns whether the node time of a job is added to those raw values (node_search_jobs.cc).
+  [[nodiscard]] virtual bool packsByDuration() const { return false; }
   // Returns whether the score reads shape.spec.images. Without such a score shapes do not
   // distinguish images.
   [[nodiscard]] virtual bool readsImages() const { return false; }

@@ -74,6 +74,7 @@ void addScores(const Profile& profile, const Handle& handle, ProfilePlugins& mad
     if (isPreference(definition)) made.preferences.push_back(made.scores.size());
     if (made.spreading == nullptr) made.spreading = plugin->replicaSpreading();
     made.reads_images |= plugin->readsImages();
+    made.packs_by_duration |= plugin->packsByDuration();
     made.score_names.push_back(use.name);
     made.scores.push_back(std::move(plugin));
   }

@@ -57,6 +57,7 @@ struct ProfilePlugins {
   std::unique_ptr<SelectionPlugin> selection;  // If null, the highest sum of scores decides.
   std::vector<std::string> score_names;        // `scores`, inter-pod scores, then `selection`
   bool reads_images = false;                   // a score reads the images of pods
+  bool packs_by_duration = false;
 
   InterPodRules inter_pod;
 };

@@ -45,7 +45,7 @@ PodInspection inspectDecision(ClusterView view, ProfileRunner& profile, const ku
   to_place.every_node = true;
   const DecisionOutcome outcome = decide(view, profile, to_place).outcome;
   if (view.cache.nodeCount() > 0) {
-    const Attempt attempt{.pod = pod, .shape = shape, .gang = gang};
+    const Attempt attempt{.pod = pod, .shape = shape, .gang = gang, .outlook = view.outlook};
     const std::vector<NodeFilterResult> blocked = blockedByNominations(view, profile, attempt);
     found = options.only_node.empty()
                 ? profile.diagnosis().inspect(attempt, blocked)
@@ -94,6 +94,7 @@ PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
   ClusterView view{cluster.cache,      cluster.nominator, outcomes,     no_extenders,
                    cluster.preemption, cluster.rng,       cluster.clock};
   view.vacancies = cluster.vacancies;
+  view.outlook = cluster.outlook;
   if (options.avoid_nodes) view.avoided_by_all = cluster.avoided_by_all;
   const Gang* gang = view.cache.gangs().of(pod.meta.uid);
   if (gang == nullptr || view.cache.find(pod.meta.uid) != nullptr || isDecidedAlone(*gang, pod))

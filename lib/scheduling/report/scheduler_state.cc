@@ -74,6 +74,7 @@ SchedulerState saveState(Context& context) {
   saveNodes(context.cache, state);
   saveQueue(context, state);
   saveReservations(context, state.memory);
+  state.memory.durations = context.durations.save();
   for (const auto& profile : context.profiles) {
     if (!profile->retired())
       state.memory.arrivals.push_back({profile->schedulerName(), profile->arrivals()});
@@ -84,6 +85,8 @@ SchedulerState saveState(Context& context) {
 void restoreMemory(Context& context, const SchedulerMemory& memory) {
   context.outcomes.restore(memory.failures, context.clock.now());
   context.avoided_by_all = memory.avoided_by_all;
+  context.durations.restore(memory.durations);
+  context.outlook.forget();
   for (const Symbol& uid : memory.tried) {
     if (QueuedPod* entry = context.queue.find(uid)) entry->attempts = std::max(entry->attempts, 1U);
   }
@@ -99,6 +102,7 @@ void restoreMemory(Context& context, const SchedulerMemory& memory) {
 
 void replayArrivals(Context& context) {
   for (const auto& profile : context.profiles) profile->setArrivals(profile->arrivals());
+  context.outlook.forget();
 }
 
 }  // namespace stowage::scheduling

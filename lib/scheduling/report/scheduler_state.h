@@ -11,6 +11,7 @@
 #include "kubeapi/scheduler_features.h"
 #include "scheduling/framework/profile.h"
 #include "scheduling/outcomes/avoided_nodes.h"
+#include "scheduling/outcomes/job_durations.h"
 #include "scheduling/outcomes/node_outcomes.h"
 
 namespace stowage::scheduling {
@@ -28,6 +29,7 @@ struct SchedulerMemory {
   std::vector<kubeapi::PodPtr> reserved;  // deleted pods whose node is kept for their successor
   AvoidedByAll avoided_by_all;
   std::vector<kubeapi::PodPtr> departed;  // Deleted pods that can return only to their node.
+  JobDurations::Saved durations;
 };
 
 struct SchedulerState {

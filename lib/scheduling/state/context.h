@@ -13,6 +13,7 @@
 #include "scheduling/framework/unschedulable_plugins.h"
 #include "scheduling/metrics/metrics.h"
 #include "scheduling/outcomes/node_outcomes.h"
+#include "scheduling/outcomes/node_outlook.h"
 #include "scheduling/ports.h"
 #include "scheduling/queue/nominator.h"
 #include "scheduling/queue/restart_reservations.h"
@@ -51,6 +52,8 @@ struct Context {
   Vacancies vacancies = {};
   OtherSchedulers others = {};
   SurgePods surges = {};
+  JobDurations durations = {};
+  NodeOutlook outlook{cache, durations, clock};
 };
 
 // Returns the number of the profile that schedules the pod, or nullopt for the pod of another

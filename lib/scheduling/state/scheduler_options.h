@@ -41,6 +41,8 @@ struct SchedulerOptions {
   // A simulation does not log failed attempts, limit the work of an attempt, or wait for other
   // schedulers.
   bool simulated = false;
+  // This is off where pods are removed to answer a question, and not because they have ended.
+  bool learns_durations = true;
   std::size_t max_shapes = 4096;
   std::uint64_t seed = 1;  // Seeds the choice of the node where a search for victims begins.
 };

@@ -1,4 +1,4 @@
-"""The cluster and the objects of simulate_test.py. It takes the build folder from the command line."""
+"""The cluster and the objects of the tests in this folder. It takes the build folder from the command line."""
 
 import http.client
 import pathlib
@@ -99,8 +99,8 @@ class World(unittest.TestCase):
         with socket.socket() as any_port:
             any_port.bind(("127.0.0.1", 0))
             self.port = any_port.getsockname()[1]
-        tls = (f"--tls-cert-file={self.certificate}", f"--tls-private-key-file={self.folder}/tls.key")
-        self.plane.start_stowage(BUILD, *tls, config=CONFIG, port=self.port)
+        self.tls_flags = (f"--tls-cert-file={self.certificate}", f"--tls-private-key-file={self.folder}/tls.key")
+        self.plane.start_stowage(BUILD, *self.tls_flags, config=CONFIG, port=self.port)
 
     def token(self, name, *rules, in_namespace=()):
         """Of a new service account with these permissions in the cluster, and in the namespace default."""

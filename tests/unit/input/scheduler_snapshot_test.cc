@@ -154,6 +154,27 @@ TEST(SchedulerSnapshot, KeepsStatefulSetTemplatesAndDepartedPods) {
   EXPECT_TRUE(read.memory.departed.at(0)->spec.runs_to_completion);
 }
 
+TEST(SchedulerSnapshot, KeepsTheDurationsOfJobsWithoutTheirNames) {
+  scheduling::JobDurations durations;
+  for (const double seconds : {0.0, 90.0, 1e7})
+    durations.learn(scheduling::kindsOf(*makePod("payroll").ns("bank").build()), seconds);
+  durations.learn(scheduling::kindsOf(*makePod("failing").build()), 0);
+  snapshot::Snapshot written;
+  written.memory.durations = durations.save();
+  EXPECT_EQ(throughAFile(written).memory.durations, written.memory.durations);
+  EXPECT_THAT(snapshotJson(written), ::testing::Not(::testing::ContainsRegex("payroll|bank")));
+}
+
+TEST(SchedulerSnapshot, DurationsMayBeAbsentButNotMalformed) {
+  const auto read = [](const std::string& more) {
+    snapshot::Snapshot snapshot;
+    return readSchedulerState(R"({"emulatedVersion":"1.37")" + more + "}", snapshot);
+  };
+  EXPECT_TRUE(read("").ok());
+  EXPECT_THAT(read(R"(,"jobDurations":[{"kind":"build"}])").message(), HasSubstr("jobDurations"));
+  EXPECT_FALSE(read(R"(,"jobDurations":[{"kind":"1","shares":["all"]}])").ok());
+}
+
 TEST(SchedulerSnapshot, KeepsTheVersionAndTheGates) {
   snapshot::Snapshot written;
   written.features = kubeapi::schedulerFeatures(35);

@@ -18,6 +18,7 @@ void PackingArgs::read(config::ObjectReader& reader) {
   if (reader.choice("mode", name, {kConsolidate, kPack}))
     mode = name == kPack ? placement::PackingMode::kPack : placement::PackingMode::kConsolidate;
   reader.boolean("spreadReplicas", spread_replicas);
+  reader.boolean("packByDuration", pack_by_duration);
   reader.integer("spareCapacityPercent", spare_capacity_percent, std::int64_t{0}, std::int64_t{50});
   prices.read(reader);
   // With a larger quantum all nodes would score the same. `window` is limited below so that old
@@ -31,8 +32,9 @@ void PackingArgs::write(config::YamlWriter& out) const {
   out.text(0, "apiVersion", config::kStowageArgsVersion);
   out.text(0, "mode", mode == placement::PackingMode::kPack ? kPack : kConsolidate);
   out.value(0, "spreadReplicas", spread_replicas);
-  // Omit the default, because an older kubectl plugin may read this scheduler's snapshot, and
+  // Omit the defaults, because an older kubectl plugin may read this scheduler's snapshot, and
   // refuses unknown fields.
+  if (!pack_by_duration) out.value(0, "packByDuration", pack_by_duration);
   if (spare_capacity_percent > 0) out.value(0, "spareCapacityPercent", spare_capacity_percent);
   prices.write(out);
   out.value(0, "quantum", quantum);

@@ -15,6 +15,7 @@ namespace stowage::scheduling {
 struct PackingArgs {
   placement::PackingMode mode = placement::PackingMode::kConsolidate;
   bool spread_replicas = true;
+  bool pack_by_duration = true;
   std::int64_t spare_capacity_percent = 0;
   PriceArgs prices;
   std::int64_t quantum = 0;  // The step to which costs are rounded. 0 selects the mode's default.

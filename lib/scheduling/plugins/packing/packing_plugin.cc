@@ -33,6 +33,8 @@ PackingPlugin::PackingPlugin(ClusterCache& cache, const PackingArgs& args)
     : cache_(cache),
       weights_(args.weights()),
       spread_replicas_(args.spread_replicas),
+      packs_by_duration_(args.pack_by_duration &&
+                         args.mode == placement::PackingMode::kConsolidate),
       devices_(cache, args.prices),
       facts_(cache, devices_, args.prices),
       score_(std::make_unique<placement::PackingScore>(cache.stateForScores(), facts_, weights_)) {

@@ -30,6 +30,7 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
   [[nodiscard]] std::int64_t score(const Shape& shape, const NodeView& node) override;
   [[nodiscard]] std::uint64_t epoch(const Shape& shape) const override;
   [[nodiscard]] bool rawBreaksTies() const override { return true; }
+  [[nodiscard]] bool packsByDuration() const override { return packs_by_duration_; }
   void arrived(const Shape& shape) override;
   [[nodiscard]] std::size_t window() const override { return weights_.window; }
   void setArrivals(std::span<const Shape* const> shapes) override;
@@ -77,6 +78,7 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
   ClusterCache& cache_;
   const placement::PackingWeights weights_;
   const bool spread_replicas_;
+  const bool packs_by_duration_;
   ReplicaExposure exposure_;
   DeviceRequests devices_;
   std::shared_ptr<const placement::Devices> shared_;  // Keeps alive the devices that score_ reads.

@@ -1,0 +1,64 @@
+#include "explain/duration_notes.h"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <cmath>
+#include <string>
+
+#include "explain/object_text.h"
+
+namespace stowage::explain {
+namespace {
+
+using scheduling::DurationFinding;
+
+// Rounds to whole minutes or hours, where roughDuration() would cut off the rest.
+std::string aboutSeconds(double seconds) {
+  if (std::isinf(seconds)) return "more than a week";
+  const double unit = seconds < 120 ? 1 : seconds < 7200 ? 60 : 3600;
+  return "about " +
+         roughDuration(std::chrono::seconds(std::llround(unit * std::round(seconds / unit))));
+}
+
+std::string sentenceOnNode(const DurationFinding& job, const Symbol& node, double in_use) {
+  if (in_use == 0)
+    return fmt::format("No other pod keeps {} in use, so the pod adds all that time.", node.view());
+  if (std::isinf(in_use))
+    return fmt::format("Other pods keep {} in use anyway, so the pod adds no node time.",
+                       node.view());
+  return fmt::format("The other jobs on {} are expected to end in {}, so the pod adds {}.",
+                     node.view(), aboutSeconds(in_use),
+                     *job.seconds <= in_use
+                         ? "little or no node time"
+                         : aboutSeconds(*job.seconds - in_use) + " of node time");
+}
+
+}  // namespace
+
+void noteDuration(const scheduling::PodInspection& found, Explanation& out) {
+  if (!found.duration) return;
+  const DurationFinding& job = *found.duration;
+  if (!job.seconds) {
+    out.notes.emplace_back(
+        "The pod's duration is unknown. Only the running scheduler learns durations, from the jobs "
+        "that it has seen end. Ask it with --scheduler-url.");
+    return;
+  }
+  std::string note = fmt::format(
+      "Packing expects the pod to run for {}, from {}.", aboutSeconds(*job.seconds),
+      job.runs == 0 ? "similar jobs, because it has seen no run of this one"
+                    : counted(static_cast<std::size_t>(job.runs), "recent run") + " of this job");
+  if (const auto own = job.seconds_in_use.find(out.node); own != job.seconds_in_use.end())
+    note += " " + sentenceOnNode(job, out.node, own->second);
+  if (!job.best_fit.empty() && job.best_fit != out.node && found.chosen == out.node) {
+    const double in_use = job.seconds_in_use.at(job.best_fit);
+    note += fmt::format(" Its requests fit {} as well or better, but {}.", job.best_fit.view(),
+                        in_use > job.seconds_in_use.at(out.node)
+                            ? "that node stays longer, and is left to longer jobs"
+                            : "that node is expected to be empty in " + aboutSeconds(in_use));
+  }
+  out.notes.push_back(std::move(note));
+}
+
+}  // namespace stowage::explain

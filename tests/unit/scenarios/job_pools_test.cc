@@ -1,0 +1,74 @@
+// Pools of jobs beside an autoscaler that removes only empty nodes.
+#include <gmock/gmock.h>
+
+#include <cmath>
+
+#include "base/rng.h"
+#include "scenarios/job_variants.h"
+#include "simulation/policies.h"
+
+namespace stowage::scenarios {
+namespace {
+
+scheduling::Profile policy(const char* name) {
+  return simulation::profileOf(*simulation::findPolicy(name), kOurScheduler);
+}
+
+// Pipelines start at random times. Each has twelve jobs, which take from one minute to an hour.
+JobPool pipelines(std::uint64_t seed) {
+  base::Rng rng(seed);
+  JobPool pool{{8, 32}, {}};
+  for (double start = 0; pool.jobs.size() < 2400; start -= 500 * std::log(1 - rng.uniform())) {
+    for (int job = 0; job < 12; ++job) {
+      const double usual = 60 * std::pow(1.45, job * 5 % 12);
+      pool.jobs.push_back({start + 20 * job,
+                           usual * (0.8 + 0.4 * rng.uniform()),
+                           "job" + std::to_string(job),
+                           "shop",
+                           {1, 4}});
+    }
+  }
+  std::ranges::stable_sort(pool.jobs, {}, &Job::start);
+  return pool;
+}
+
+TEST(JobPools, ANodeIsPaidFromItsLaunchUntilItHasBeenEmptyForTwoMinutes) {
+  const JobPool pool{{8, 32}, {{1000, 600, "a", "a", {1, 4}}, {3600, 1, "b", "a", {1, 4}}}};
+  const PoolResult result = playJobs(pool, policy("consolidate"), 1);
+  EXPECT_NEAR(result.mean_wait_seconds, 60, 15);
+  EXPECT_NEAR(result.node_hours * 3600, 60 + 600 + 120, 15);
+}
+
+TEST(JobPools, TheSeedDecidesTiesAndNothingElseIsRandom) {
+  JobPool pool = pipelines(1);
+  pool.jobs.resize(300);
+  const auto hours = [&](std::uint64_t seed) {
+    return playJobs(pool, policy("most-allocated"), seed).node_hours;
+  };
+  EXPECT_EQ(hours(1), hours(1));
+  EXPECT_NE(hours(1), hours(2));
+}
+
+TEST(JobPools, RecurringJobsCostLessThanWithMostAllocated) {
+  const JobPool pool = pipelines(1);
+  const PoolResult ours = playJobs(pool, policy("consolidate"), 1);
+  const PoolResult peer = playJobs(pool, policy("most-allocated"), 1);
+  EXPECT_LT(ours.node_hours, 0.97 * peer.node_hours);
+  EXPECT_LT(ours.mean_wait_seconds, peer.mean_wait_seconds + 2);
+}
+
+// Single runs differ by about 2 % by chance.
+TEST(JobPools, JobsThatCannotBePredictedCostNoMoreThanWithMostAllocated) {
+  double mean = 0;
+  for (const JobVariant& variant : jobVariants()) {
+    const JobPool pool = variant.apply(pipelines(2), 2);
+    const double ratio = playJobs(pool, policy("consolidate"), 2).node_hours /
+                         playJobs(pool, policy("most-allocated"), 2).node_hours;
+    EXPECT_LT(ratio, 1.02) << variant.name;
+    mean += ratio / static_cast<double>(jobVariants().size());
+  }
+  EXPECT_LT(mean, 1);
+}
+
+}  // namespace
+}  // namespace stowage::scenarios
