@@ -179,8 +179,8 @@ void checkRisksOfRouting(const CheckInput& input, const snapshot::Snapshot& snap
                    "keep their pods with kube-scheduler, so that they never wait for Stowage",
                    {label.flag("stowage.dev/schedule=false --overwrite").text()}});
   }
-  if (!risks.scheduler_webhook.empty())
-    out.push_back({Severity::kNote, "routing", risks.scheduler_webhook,
+  if (!risks.unroutable_pods.empty())
+    out.push_back({Severity::kNote, "routing", risks.unroutable_pods,
                    "give such pods the label stowage.dev/schedule=false, or set "
                    "scheduler.routing.enabled=false"});
   std::ranges::copy(risks.notes("routing"), std::back_inserter(out));

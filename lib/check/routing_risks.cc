@@ -8,7 +8,10 @@
 
 #include "check/running_programs.h"
 #include "config/scheduler_config.h"
+#include "conventions/pod_marks.h"
 #include "conventions/scheduler_names.h"
+#include "kubeapi/resources.h"
+#include "snapshot/pod_moves.h"
 
 namespace stowage::check {
 namespace {
@@ -101,6 +104,39 @@ std::string schedulerWebhookOf(const snapshot::ClusterObjects& objects) {
   return {};
 }
 
+// Returns an extended resource that the pod requests although its node has none, or an empty name.
+// A node still lists the resource of a device plugin that has stopped.
+base::Symbol resourceOfExtender(const kubeapi::Pod& pod, const snapshot::Snapshot& snapshot) {
+  const auto node = snapshot.objects.find<kubeapi::Node>({}, pod.spec.node_name);
+  if (node == nullptr || !pod.status.extended_resource_claim.empty()) return {};
+  for (const auto& [name, amount] :
+       kubeapi::podRequests(pod, kubeapi::RequestSource::kSpec, snapshot.features).amounts) {
+    if (amount > 0 && kubeapi::isExtendedResource(name.view()) &&
+        std::ranges::count(node->allocatable, name, [](const auto& each) { return each.first; }) ==
+            0)
+      return name;
+  }
+  return {};
+}
+
+template <typename IsLeftOut>
+std::string extenderOf(const snapshot::Snapshot& snapshot, const IsLeftOut& is_left_out) {
+  for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
+    if (kubeapi::isTerminal(*pod) || conventions::belongsToNode(*pod)) continue;
+    const base::Symbol resource = resourceOfExtender(*pod, snapshot);
+    const base::Symbol* label = pod->meta.labels.find(conventions::routingLabel());
+    if (resource.empty() || !conventions::isDefaultScheduler(pod->spec.scheduler_name.view()) ||
+        (label != nullptr && base::lowerCase(label->view()) == "false") ||
+        is_left_out(pod->meta.ns.str()))
+      continue;
+    return fmt::format(
+        "{} requests {}, which its node does not offer, so it seems to need an extender of "
+        "kube-scheduler, and a routed pod would stay pending",
+        snapshot::workloadNameOf(*pod), resource.view());
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string RoutingRisks::startText() const {
@@ -140,6 +176,7 @@ RoutingRisks routingRisksOf(const CheckInput& input, const snapshot::Snapshot& s
   RoutingRisks risks{startDependenciesOf(input, objects),
                      namespacesWithThirdScheduler(input, objects), schedulerWebhookOf(objects),
                      input.pod_webhooks_unread};
+  if (risks.unroutable_pods.empty()) risks.unroutable_pods = extenderOf(snapshot, is_left_out);
   std::erase_if(risks.needed_at_start, [&](const auto& each) { return is_left_out(each.first); });
   std::erase_if(risks.with_third_scheduler, is_left_out);
   return risks;

@@ -20,8 +20,9 @@ struct RoutingRisks {
   // Routed namespaces with pods of a third scheduler. Mutating webhooks run after the routing
   // policy, and some skip a pod that no longer names default-scheduler.
   std::set<std::string> with_third_scheduler;
-  // This describes a known webhook of that kind, if the cluster has one.
-  std::string scheduler_webhook;
+  // This describes pods that routing would keep pending, because they need a known webhook of that
+  // kind, or an extender of kube-scheduler.
+  std::string unroutable_pods;
   bool webhooks_unread = false;
 
   // Describes `needed_at_start`, to follow "because".

@@ -141,8 +141,8 @@ class SetupAdvisor {
       return conventions::namespaceOptsIn(conventions::routingLabel(), ns.meta, true) &&
              std::ranges::count(excludedNamespaces(), ns.meta.name.view()) == 0;
     });
-    if (!isRoutingOn() && !risks.scheduler_webhook.empty()) {
-      note("setup-routing", "the command omits routing, because " + risks.scheduler_webhook,
+    if (!isRoutingOn() && !risks.unroutable_pods.empty()) {
+      note("setup-routing", "the command omits routing, because " + risks.unroutable_pods,
            "to pack the other pods, route only their namespaces (docs/guides/routing.md)");
       return;
     }

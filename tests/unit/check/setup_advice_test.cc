@@ -169,6 +169,21 @@ TEST_F(SetupAdvice, OmitsRoutingBesideTheSchedulerOfLinstor) {
   EXPECT_THAT(advice(), AllOf(Not(HasSubstr("routing.enabled=true")), HasSubstr("LINSTOR")));
 }
 
+TEST_F(SetupAdvice, OmitsRoutingIfAPodRunsWithAResourceThatItsNodeLacks) {
+  const auto run = [&](const std::string& meta, const std::string& allocatable) {
+    add("{kind: Node, metadata: {name: n1}, status: {allocatable: {cpu: '4'" + allocatable + "}}}");
+    add("{kind: Pod, metadata: {name: db, " + meta +
+        "}, spec: {nodeName: n1, containers: [{name: c, resources: {requests: "
+        "{topolvm.io/capacity: '1'}}}]}}");
+    return advice();
+  };
+  const auto routes = HasSubstr("routing.enabled=true");
+  EXPECT_THAT(run("namespace: kube-system", ""), routes);
+  EXPECT_THAT(run("namespace: shop", ""), AllOf(Not(routes), HasSubstr("topolvm.io/capacity")));
+  EXPECT_THAT(run("namespace: shop, labels: {stowage.dev/schedule: 'false'}", ""), routes);
+  EXPECT_THAT(run("namespace: shop", ", topolvm.io/capacity: '0'"), routes);
+}
+
 TEST_F(SetupAdvice, KeepsTheExcludedNamespacesOfAnInstallationWithoutRouting) {
   install().excluded_namespaces = "mine,yours";
   runImage("images", "registry:2");
