@@ -64,6 +64,14 @@ std::string whyRoomIsNeeded(const ClusterView& view, const Shape& shape, NodeInd
   NodeBoundPods& bound = view.cache.nodeBound();
   bound.update();
   if (bound.roomTakenOn(node, shape.requests->amounts(), shape.spec.ports).of_all == 0) return {};
+  // The room may be the pod's own, if its present node is cordoned.
+  const ShapeSpec& spec = shape.spec;
+  NodeTies ties{spec.node_selector, spec.node_required, {}, {}};
+  if (spec.volumes) {
+    ties.ns = spec.volumes->ns;
+    ties.volumes = spec.volumes->volumes;
+  }
+  if (bound.finder().find(ties) == node) return {};
   return fmt::format("the free capacity of {} is left for pods that can run only there",
                      view.cache.nodeAt(node).name.view());
 }

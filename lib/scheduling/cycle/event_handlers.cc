@@ -238,6 +238,7 @@ void EventHandlers::onChange(const NodeChange& change) {
   if (node->meta.name.empty()) return;
   const ClusterCache::NodeChange cached = context_.cache.setNode(node);
   if (!cached.changed) return;
+  context_.cache.nodeBound().setCordoned(node->meta.name, node->unschedulable);
   if (cached.resource_appeared) {
     for (const auto& profile : context_.profiles) profile->resourceAppeared();
   }
@@ -261,6 +262,7 @@ void EventHandlers::onNodeDelete(const NodeChange& change) {
   const kubeapi::Node& last_known = *change.before;
   const Symbol& name = last_known.meta.name;
   const bool known = context_.cache.removeNode(name);
+  context_.cache.nodeBound().setCordoned(name, false);
   if (known) requeueNominated(context_, name);
   context_.outcomes.forgetNode(name);
   context_.others.onNodeDelete(name);

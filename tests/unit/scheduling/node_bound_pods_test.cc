@@ -45,6 +45,22 @@ class NodeBoundPods : public PackingCluster {
   static kubeapi::StatefulSetPtr statefulSet(const char* cpu) {
     return stopped<kubeapi::StatefulSet>(R"("name":"db")", cpu, "", kOwnClaims);
   }
+  static kubeapi::StatefulSetPtr scaledTo(int replicas) {
+    auto set = std::make_shared<kubeapi::StatefulSet>(*statefulSet("1"));
+    set->pods.replicas = replicas;
+    return set;
+  }
+  void addClaim(const std::string& name) {
+    harness().see(makeVolume(name).usableFrom(kHost, {"home"}));
+    harness().see(makeClaim(name).boundTo(name));
+  }
+  // The volume can then also be used from `drained`, which runs the database.
+  void runOnSecondNodeOfVolume(const char* owner) {
+    add(sized("drained", 8));
+    harness().see(makeVolume("pv").usableFrom(kHost, {"home", "drained"}));
+    harness().add(database(owner).uid("db").claim("data-db-0").node("drained"));
+    run(6000, "drained");
+  }
   static kubeapi::ReplicaSetPtr revision(
       int number, const char* cpu, int with_surge,
       const char* pod_spec = R"(,"nodeSelector":{"disk":"fast"})") {
@@ -81,7 +97,7 @@ TEST_F(NodeBoundPods, OtherPodsUseTheReservedCapacityRatherThanStayPending) {
   EXPECT_EQ(place(15, wanting(1000)), (PodsByNode{{"home", 7}, {"other", 8}}));
 }
 
-TEST_F(NodeBoundPods, AStoppedStatefulSetReservesCapacityUntilItOrItsClaimIsDeleted) {
+TEST_F(NodeBoundPods, AStoppedStatefulSetReservesCapacityUntilItsClaimIsDeleted) {
   harness().see(statefulSet("2"));
   EXPECT_EQ(openToOthers(), 4500);
   harness().see(statefulSet("4"));
@@ -90,10 +106,107 @@ TEST_F(NodeBoundPods, AStoppedStatefulSetReservesCapacityUntilItOrItsClaimIsDele
   EXPECT_EQ(openToOthers(), 7000);
   harness().see(claim());
   EXPECT_EQ(openToOthers(), 2000);
-  harness().add(database("StatefulSet").claim("data-db-0"));
   harness().lose(statefulSet("4"));
+  EXPECT_EQ(openToOthers(), 2000);
+  harness().lose(claim());
+  EXPECT_EQ(openToOthers(), 7000);
+  EXPECT_TRUE(harness().scheduler->avoidedNodes().departed.empty());
+}
+
+TEST_F(NodeBoundPods, TheLastPodOfAnUninstalledStatefulSetKeepsItsRoomUntilTheNextInstallation) {
+  harness().see(statefulSet("2"));
+  harness().add(database("StatefulSet", 3000).claim("data-db-0"));
+  harness().lose(statefulSet("2"));
+  EXPECT_EQ(openToOthers(), 3250);
+  harness().remove(harness().seen("db-0"));
+  EXPECT_EQ(openToOthers(), 3250);
+  EXPECT_EQ(harness().scheduler->avoidedNodes().departed.size(), 1U) << "plans need the pod too";
+  harness().see(statefulSet("2"));
+  EXPECT_EQ(openToOthers(), 4500);
+}
+
+TEST_F(NodeBoundPods, AnUninstalledDeploymentKeepsItsRoomOnlyIfItHasAClaim) {
+  harness().see(revision(1, "2", 1));
+  harness().lose(revision(1, "2", 1));
+  EXPECT_EQ(openToOthers(), 7000);
+  const auto with_claim = revision(
+      2, "2", 1, R"(,"volumes":[{"name":"d","persistentVolumeClaim":{"claimName":"data-db-0"}}])");
+  harness().see(with_claim);
+  harness().lose(with_claim);
+  EXPECT_EQ(openToOthers(), 4500);
+  harness().lose(claim());
+  EXPECT_EQ(openToOthers(), 7000);
+}
+
+TEST_F(NodeBoundPods, APodThatIsOrphanedAndThenAdoptedCountsOnce) {
+  harness().see(statefulSet("2"));
+  PodBuilder orphan = database("StatefulSet").claim("data-db-0");
+  orphan.edit().meta.owners.clear();
+  harness().add(orphan);
+  harness().lose(statefulSet("2"));
+  EXPECT_EQ(openToOthers(), 4500);
+  harness().update(database("Cluster").claim("data-db-0"));
+  harness().remove(harness().seen("db-0"));
+  EXPECT_EQ(openToOthers(), 4500);
+}
+
+TEST_F(NodeBoundPods, TheOrdinalsThatAScaleDownRemovesKeepNoRoomUnlessItStopsAllPods) {
+  addClaim("data-db-1");
+  addClaim("data-db-2");
+  harness().see(scaledTo(0));
+  EXPECT_EQ(openToOthers(), 3250) << "the former number of replicas is unknown";
+  harness().see(scaledTo(3));
+  harness().see(scaledTo(0));
+  EXPECT_EQ(openToOthers(), 3250);
+  harness().see(scaledTo(1));
+  EXPECT_EQ(openToOthers(), 5750);
+  harness().see(scaledTo(0));
+  EXPECT_EQ(openToOthers(), 5750);
+  harness().lose(scaledTo(0));
+  EXPECT_EQ(openToOthers(), 5750);
+}
+
+TEST_F(NodeBoundPods, APodThatAScaleDownRemovesFromAnotherNodeIsNotRemembered) {
+  harness().see(makeVolume("pv").usableFrom(kHost, {"other"}));
+  addClaim("data-db-10");
+  harness().see(makeClaim("data-db-9").boundTo("pv"));
+  harness().lose(claim());
+  harness().see(scaledTo(2));
+  harness().add(database("StatefulSet", 1000).claim("data-db-10"));
+  harness().see(scaledTo(1));
   harness().remove(harness().seen("db-0"));
   EXPECT_EQ(openToOthers(), 7000);
+}
+
+TEST_F(NodeBoundPods, TheOtherNodeOfAVolumeKeepsRoomWhileTheFirstIsCordoned) {
+  harness().see(statefulSet("2"));
+  runOnSecondNodeOfVolume("StatefulSet");
+  EXPECT_EQ(openToOthers(), 7000);
+  add(sized("drained", 8).unschedulable());
+  EXPECT_EQ(openToOthers(), 4500);
+  add(sized("drained", 8));
+  EXPECT_EQ(openToOthers(), 7000);
+}
+
+TEST_F(NodeBoundPods, AnOperatorsPodOnACordonedNodeGetsItsRoomBeforeItIsEvicted) {
+  runOnSecondNodeOfVolume("Cluster");
+  add(sized("drained", 8).unschedulable());
+  EXPECT_EQ(openToOthers(), 4500);
+  run(4000, "home");
+  EXPECT_EQ(
+      harness().scheduler->moves().reserve(
+          "drained", std::vector<scheduling::PlannedMove>{{"db", "home", "stowage-scheduler"}}),
+      "")
+      << "the pod may move into its own room";
+}
+
+TEST_F(NodeBoundPods, APodKeepsItsRoomOnItsOnlyNodeWhileThatIsCordoned) {
+  harness().add(database("Cluster").claim("data-db-0"));
+  add(sized("home", 8).unschedulable());
+  harness().remove(harness().seen("db-0"));
+  EXPECT_EQ(openToOthers(), 0);
+  add(sized("home", 8));
+  EXPECT_EQ(openToOthers(), 4500);
 }
 
 TEST_F(NodeBoundPods, AnInjectedSidecarCountsTowardsTheReservedCapacity) {

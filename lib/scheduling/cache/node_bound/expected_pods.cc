@@ -1,6 +1,7 @@
 #include "scheduling/cache/node_bound/expected_pods.h"
 
 #include <algorithm>
+#include <limits>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -26,6 +27,21 @@ std::string stemOf(const Symbol& claim_template, const Symbol& set) {
   return claim_template.str() + "-" + set.str() + "-";
 }
 
+std::vector<kubeapi::PodVolume> volumesOf(const ExpectedPods::Workload& workload,
+                                          const Symbol& ordinal) {
+  std::vector<kubeapi::PodVolume> volumes;
+  for (const Symbol& name : workload.pods.claim_templates)
+    volumes.emplace_back().claim_name = stemOf(name, workload.name) + ordinal.str();
+  const std::vector<kubeapi::PodVolume>& shared = workload.example().spec.volumes;
+  volumes.insert(volumes.end(), shared.begin(), shared.end());
+  return volumes;
+}
+
+bool hasTemplate(const kubeapi::Pod& pod) {
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
+  return owner != nullptr && owner->api_version == "apps/v1";
+}
+
 std::optional<std::int32_t> numberAnnotation(const kubeapi::ReplicaSet& set, const Symbol& key) {
   const Symbol* text = set.meta.annotations.find(key);
   return text == nullptr ? std::nullopt : base::parseNumber<std::int32_t>(text->view());
@@ -49,7 +65,8 @@ bool ExpectedPods::Workload::owns(const kubeapi::Pod& pod) const {
   }
   const kubeapi::OwnerReference* former = kubeapi::controllerOf(departed->meta);
   // A pod that somebody starts by hand to look at the volume is not the one that will return.
-  if (former != nullptr && owner == nullptr) return false;
+  // An orphan keeps its name.
+  if (former != nullptr && owner == nullptr) return pod.meta.name == departed->meta.name;
   if (const Symbol claim = firstClaimOf(*departed); !claim.empty())
     return std::ranges::count(pod.spec.volumes, claim, &kubeapi::PodVolume::claim_name) > 0;
   return former != nullptr && owner->kind == former->kind && owner->name == former->name;
@@ -57,6 +74,9 @@ bool ExpectedPods::Workload::owns(const kubeapi::Pod& pod) const {
 
 void ExpectedPods::setTemplate(const Key& key, kubeapi::PodTemplate pods) {
   Entry& entry = workloads_[key];
+  // If a StatefulSet has only been seen stopped, each of its claims may get a pod again.
+  if (entry.pods.pod == nullptr && !pods.claim_templates.empty())
+    entry.pods.replicas = std::numeric_limits<std::int32_t>::max();
   if (pods.replicas <= 0) pods.replicas = entry.pods.replicas;
   if (pods.pod == nullptr) entry.departed = nullptr;
   entry.ns = key.ns;
@@ -67,7 +87,7 @@ void ExpectedPods::setTemplate(const Key& key, kubeapi::PodTemplate pods) {
 
 void ExpectedPods::readNewestRevision(const Key& key) {
   Entry& entry = workloads_.at(key);
-  if (entry.revisions.empty()) return erase(key);
+  if (entry.revisions.empty()) return retire(key);
   const kubeapi::ReplicaSet& newest =
       *std::ranges::max_element(entry.revisions, {}, [](const auto& each) {
          static const Symbol revision(kubeapi::kDeploymentRevision);
@@ -114,7 +134,7 @@ void ExpectedPods::apply(const ObjectChange<kubeapi::StatefulSet>& change) {
   const kubeapi::StatefulSet& set = *change.latest();
   const Key key{set.meta.ns, "StatefulSet", set.meta.name};
   if (change.after == nullptr || set.meta.deletion_time || set.pods.pod == nullptr)
-    return erase(key);
+    return retire(key);
   // Most events only update the status.
   if (change.before != nullptr && set.meta.generation > 0 &&
       change.before->meta.uid == set.meta.uid &&
@@ -154,27 +174,74 @@ void ExpectedPods::remember(const kubeapi::PodPtr& pod, const NodeInfo& node) {
     workloads_.at(key).departed = pod;
     return;
   }
-  // No template expects the pod here. If its kind of owner has templates, the workload is gone.
   const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod->meta);
-  if (owner != nullptr && owner->api_version == "apps/v1") return;
   const Symbol claim = firstClaimOf(*pod);
-  if (claim.empty() && (owner == nullptr || pod->spec.runs_to_completion ||
-                        on(node.name).size() >= kMaxRememberedOnNode))
+  const bool is_lasting = owner != nullptr && !pod->spec.runs_to_completion;
+  if (!claim.empty()) {
+    if (is_lasting) return keepByClaim(pod);
+    // Such a pod may only visit the volume, so it must not replace the one that will return.
+    keep({pod->meta.ns, {}, (owner == nullptr ? "" : owner->kind.str()) + "/" + claim.str()}, pod);
     return;
-  // The empty kind distinguishes this key from those of templates.
-  const Key key{pod->meta.ns,
-                {},
-                (owner == nullptr ? "" : owner->kind.str()) + "/" +
-                    (claim.empty() ? owner->name.str() + "/" + node.name.str() : claim.str())};
+  }
+  // No template expects the pod here. If its kind of owner has templates, the workload is gone.
+  if (!is_lasting || hasTemplate(*pod) || on(node.name).size() >= kMaxRememberedOnNode) return;
+  Entry& entry = keep(
+      {pod->meta.ns, {}, owner->kind.str() + "/" + owner->name.str() + "/" + node.name.str()}, pod);
+  const auto others = std::ranges::count_if(
+      node.pods, [&](const CachedPod* each) { return entry.owns(*each->pod); });
+  entry.pods.replicas = std::max(entry.pods.replicas, static_cast<std::int32_t>(others + 1));
+}
+
+// The kind of the key is empty, which distinguishes it from those of templates.
+ExpectedPods::Entry& ExpectedPods::keep(const Key& key, const kubeapi::PodPtr& pod) {
   Entry& entry = workloads_[key];
   entry.ns = key.ns;
   entry.departed = pod;
-  if (claim.empty()) {
-    const auto others = std::ranges::count_if(
-        node.pods, [&](const CachedPod* each) { return entry.owns(*each->pod); });
-    entry.pods.replicas = std::max(entry.pods.replicas, static_cast<std::int32_t>(others + 1));
-  }
   outdated_.insert(key);
+  return entry;
+}
+
+// The pod replaces earlier users of its claims, whose owner may have been of another kind.
+void ExpectedPods::keepByClaim(const kubeapi::PodPtr& pod) {
+  for (const kubeapi::PodVolume& volume : pod->spec.volumes)
+    erase({pod->meta.ns, {}, volume.claim_name});
+  const ClaimKey claim{pod->meta.ns, firstClaimOf(*pod)};
+  keep({claim.ns, {}, claim.name}, pod);
+  // If a template has the claim, update() lets it decide whether the pod returns.
+  const auto users = by_stem_.find(stemOf(claim));
+  if (users == by_stem_.end() || !hasTemplate(*pod)) return;
+  for (const Key& user : users->second) {
+    if (!user.kind.empty()) outdated_.insert(user);
+  }
+}
+
+// Replaces the template of a deleted workload with the pods that a new installation would start on
+// its claims.
+void ExpectedPods::retire(const Key& key) {
+  const auto found = workloads_.find(key);
+  if (found == workloads_.end() || found->second.pods.pod == nullptr) return erase(key);
+  const Workload workload = static_cast<const Workload&>(found->second);
+  erase(key);
+  for (const Symbol& ordinal : expectedOrdinals(workload)) {
+    auto pod = std::make_shared<kubeapi::Pod>();
+    pod->meta.ns = key.ns;
+    pod->meta.name = ordinal.empty() ? key.name.str() : key.name.str() + "-" + ordinal.str();
+    pod->meta.owners.push_back({"apps/v1", key.kind, key.name, {}, true});
+    pod->spec = (workload.departed != nullptr ? workload.departed : workload.pods.pod)->spec;
+    pod->spec.volumes = volumesOf(workload, ordinal);
+    if (!firstClaimOf(*pod).empty()) keepByClaim(pod);
+  }
+}
+
+// Forgets the pods of an earlier installation, and those that a scale-down has removed.
+void ExpectedPods::forgetFormerPods(const Workload& workload) {
+  for (const Symbol& ordinal : ordinalsWithClaims(workload)) {
+    for (const kubeapi::PodVolume& volume : volumesOf(workload, ordinal)) {
+      const Key key{workload.ns, {}, volume.claim_name};
+      const auto former = workloads_.find(key);
+      if (former != workloads_.end() && hasTemplate(*former->second.departed)) erase(key);
+    }
+  }
 }
 
 // Returns an empty name if the pod has a choice of nodes, or if one of its claims was deleted.
@@ -192,24 +259,36 @@ Symbol ExpectedPods::nodeOf(const Workload& workload,
   return node == placement::kNoNode ? Symbol() : state_.nodeName(node);
 }
 
-ExpectedPods::PodsByNode ExpectedPods::locate(const Key& key, const Workload& workload) const {
+// Returns one empty ordinal if the pods have no claims of their own.
+std::vector<Symbol> ExpectedPods::ordinalsWithClaims(const Workload& workload) const {
   const std::vector<Symbol>& templates = workload.pods.claim_templates;
-  std::vector<kubeapi::PodVolume> volumes = workload.example().spec.volumes;
-  if (templates.empty()) return {{nodeOf(workload, volumes), workload.pods.replicas}};
+  if (templates.empty()) return {Symbol()};
+  const auto found =
+      ordinals_by_stem_.find({workload.ns, stemOf(templates.front(), workload.name)});
+  if (found == ordinals_by_stem_.end()) return {};
+  return {found->second.begin(), found->second.end()};
+}
+
+// A scale-down removes the highest ordinals, but leaves their claims. The first one need not be 0.
+std::vector<Symbol> ExpectedPods::expectedOrdinals(const Workload& workload) const {
+  std::vector<Symbol> ordinals = ordinalsWithClaims(workload);
+  if (std::cmp_less_equal(ordinals.size(), workload.pods.replicas)) return ordinals;
+  std::ranges::sort(ordinals, {},
+                    [](const Symbol& each) { return std::pair(each.view().size(), each.view()); });
+  ordinals.resize(static_cast<std::size_t>(workload.pods.replicas));
+  return ordinals;
+}
+
+ExpectedPods::PodsByNode ExpectedPods::locate(const Workload& workload) const {
   PodsByNode pods;
-  const auto ordinals = ordinals_by_stem_.find({key.ns, stemOf(templates.front(), key.name)});
-  if (ordinals == ordinals_by_stem_.end()) return pods;
-  volumes.insert(volumes.begin(), templates.size(), {});
-  for (const Symbol& ordinal : ordinals->second) {
-    for (std::size_t i = 0; i < templates.size(); ++i)
-      volumes[i].claim_name = stemOf(templates[i], key.name) + ordinal.str();
-    ++pods[nodeOf(workload, volumes)];
-  }
+  for (const Symbol& ordinal : expectedOrdinals(workload))
+    pods[nodeOf(workload, volumesOf(workload, ordinal))] +=
+        ordinal.empty() ? workload.pods.replicas : 1;
   return pods;
 }
 
 void ExpectedPods::index(const Key& key, Entry& entry) {
-  for (const auto& [node, pods] : locate(key, entry)) {
+  for (const auto& [node, pods] : locate(entry)) {
     if (node.empty()) continue;
     by_node_[node][key] = {&entry, pods};
     entry.nodes.push_back(node);
@@ -248,6 +327,7 @@ void ExpectedPods::update() {
     Entry& entry = workloads_.at(key);
     unindex(key, entry);
     const bool is_remembered = entry.pods.pod == nullptr && entry.departed != nullptr;
+    if (entry.pods.pod != nullptr) forgetFormerPods(entry);
     if (entry.pods.pod != nullptr || is_remembered) index(key, entry);
     if (is_remembered && entry.nodes.empty()) erase(key);
   }

@@ -1,7 +1,8 @@
 // ExpectedPods knows which workloads can run their pods on only one node, even while those pods do
-// not exist. It reads the templates of StatefulSets and Deployments. For other owners, it remembers
-// the pod that has left. Events only mark a workload as outdated, and update() does the work.
-// Single-threaded. The arguments of the constructor must outlive it.
+// not exist. It reads the templates of StatefulSets and Deployments. For other owners, and for the
+// claims of deleted workloads, it remembers the pod that has left. Events only mark a workload as
+// outdated, and update() does the work. Single-threaded. The arguments of the constructor must
+// outlive it.
 #pragma once
 
 #include <cstdint>
@@ -77,10 +78,16 @@ class ExpectedPods {
 
   void setTemplate(const Key& key, kubeapi::PodTemplate pods);
   void readNewestRevision(const Key& key);
+  void retire(const Key& key);
+  Entry& keep(const Key& key, const kubeapi::PodPtr& pod);
+  void keepByClaim(const kubeapi::PodPtr& pod);
+  void forgetFormerPods(const Workload& workload);
   void erase(const Key& key);
   void unindex(const Key& key, Entry& entry);
   void index(const Key& key, Entry& entry);
-  [[nodiscard]] PodsByNode locate(const Key& key, const Workload& workload) const;
+  [[nodiscard]] std::vector<Symbol> ordinalsWithClaims(const Workload& workload) const;
+  [[nodiscard]] std::vector<Symbol> expectedOrdinals(const Workload& workload) const;
+  [[nodiscard]] PodsByNode locate(const Workload& workload) const;
   [[nodiscard]] Symbol nodeOf(const Workload& workload,
                               std::span<const kubeapi::PodVolume> volumes) const;
   void touch(const Symbol& node);

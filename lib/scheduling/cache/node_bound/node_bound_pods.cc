@@ -48,6 +48,17 @@ void NodeBoundPods::onStorageChange(const StorageChange& change) {
 // update() therefore waits until a 64th of the nodes have changed, or for one call for each node.
 void NodeBoundPods::onNodeChange() { staleness_ += 64; }
 
+void NodeBoundPods::setCordoned(const Symbol& node, bool is_cordoned) {
+  if (!finder_.setCordoned(node, is_cordoned)) return;
+  onNodeChange();
+  if (!is_cordoned) return;
+  // A drain evicts these pods, and others may be replaced first. So their room is needed at once.
+  const NodeIndex index = cache_.state().findNode(node);
+  for (const CachedPod* pod : cache_.nodeAt(index).pods) {
+    if (mayBeBound(*pod->pod) && finder_.find(tiesOf(*pod->pod)) != index) onAbsentPod(pod->pod);
+  }
+}
+
 void NodeBoundPods::update() {
   if (staleness_ > 0) ++staleness_;
   const bool checks_all = staleness_ > cache_.nodeCount();

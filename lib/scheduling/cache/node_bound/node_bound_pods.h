@@ -24,6 +24,8 @@ class NodeBoundPods {
   void onStorageChange(const StorageChange& change);
   // Call this when a node comes, goes or gets other labels.
   void onNodeChange();
+  // Call this after the cache has the node's change. A deleted node is not cordoned.
+  void setCordoned(const Symbol& node, bool is_cordoned);
   // Call this for a pod that is pending, or that was removed from the cache.
   void onAbsentPod(const kubeapi::PodPtr& pod);
 

@@ -1,6 +1,7 @@
 #include "scheduling/cache/node_bound/only_node.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "scheduling/cache/peers/rule_entries.h"
 #include "scheduling/volumes/new_volumes.h"
@@ -128,15 +129,21 @@ NodeIndex OnlyNodeFinder::onlyMatch(const Requirements& requirements, NodeIndex 
   }
   const std::vector<kubeapi::NodePtr>& nodes = topology_.nodes();
   NodeIndex found = kNoNode;
+  NodeIndex cordoned = kNoNode;
+  std::size_t cordoned_matches = 0;
   for (std::size_t i = start, left = shortlist.size(); i < start + nodes.size() && left > 0; ++i) {
     const auto node = static_cast<NodeIndex>(i < nodes.size() ? i : i - nodes.size());
     if (!shortlist.contains(node)) continue;
     --left;
     if (!requirements.matches(*nodes[node])) continue;
-    if (found != kNoNode) return kNoNode;
-    found = node;
+    if (!cordoned_.empty() && cordoned_.contains(nodes[node]->meta.name)) {
+      cordoned = node;
+      ++cordoned_matches;
+    } else if (std::exchange(found, node) != kNoNode) {
+      return kNoNode;
+    }
   }
-  return found;
+  return found == kNoNode && cordoned_matches == 1 ? cordoned : found;
 }
 
 NodeIndex OnlyNodeFinder::find(const NodeTies& ties) const {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "scheduling/cache/peers/node_topology.h"
@@ -17,7 +18,7 @@ namespace stowage::scheduling {
 struct NodeTies {
   const kubeapi::Labels& node_selector;
   const std::optional<kubeapi::NodeSelector>& required;
-  const Symbol& ns;
+  Symbol ns;
   std::span<const kubeapi::PodVolume> volumes;
 };
 
@@ -31,7 +32,14 @@ class OnlyNodeFinder {
     examples_[classOf(*volume)] = volume;
   }
 
-  // Returns kNoNode if several nodes match, or none. Claims without a volume match every node.
+  // Returns whether that is a change. The Node objects are not read for this, because plans cordon
+  // nodes only to try something.
+  bool setCordoned(const Symbol& node, bool is_cordoned) {
+    return is_cordoned ? cordoned_.insert(node).second : cordoned_.erase(node) > 0;
+  }
+
+  // Returns kNoNode if several nodes match, or none. Claims without a volume match every node, and
+  // cordoned nodes count only if no other node matches.
   [[nodiscard]] placement::NodeIndex find(const NodeTies& ties) const;
   // Returns whether a pod on `node` can run on no other node, once its claims have volumes.
   [[nodiscard]] bool isBoundTo(const NodeTies& ties, placement::NodeIndex node) const;
@@ -55,6 +63,7 @@ class OnlyNodeFinder {
   NodeTopology& topology_;
   const StorageState& storage_;
   std::unordered_map<Symbol, kubeapi::PersistentVolumePtr> examples_;  // The key is the class.
+  std::unordered_set<Symbol> cordoned_;
 };
 
 }  // namespace stowage::scheduling
