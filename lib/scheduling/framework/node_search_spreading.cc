@@ -22,8 +22,10 @@ namespace {
 constexpr std::uint64_t kWorstRank = ~std::uint64_t{0};
 
 SpreadGoal goalFor(Share share) {
-  return share == Share::kAll ? SpreadGoal::kSecondNode : SpreadGoal::kFewerOnNode;
+  return share == Share::kMost ? SpreadGoal::kFewerOnNode : SpreadGoal::kSecondNode;
 }
+
+bool isOfQuorum(Share share) { return share > Share::kMost && share < Share::kAll; }
 
 std::uint64_t rankByZone(const ReplicaSpreading& spreading, NodeIndex node) {
   return spreading.zoneHasAll(node) ? 1 : 0;
@@ -83,12 +85,12 @@ Choice NodeSearch::selectAndSpread(const Attempt& attempt) {
     return decideAmongAll(attempt, {});
   if (plugins_.spreading->isAlternative(shapes_.at(attempt.shape), goalFor(share), choice.node,
                                         second.node)) {
-    crowded_ = std::exchange(choice.node, second.node);
+    (isOfQuorum(share) ? exposed_ : crowded_) = std::exchange(choice.node, second.node);
     choice.score = second.score;
     return after_other_rules();
   }
   // Nodes that are in use and that no other pods need score highest. The second best is not such a
-  // node, so none of them fits the pod. Only kAll justifies searching the remaining nodes.
+  // node, so none of them fits the pod. kMost does not justify searching the remaining nodes.
   return share == Share::kMost ? after_other_rules() : decideAmongAll(attempt, {});
 }
 
@@ -166,9 +168,11 @@ void NodeSearch::keepNodesInUse(const Attempt& attempt) {
 void NodeSearch::reduceExposure(const Attempt& attempt, Choice& choice) {
   const ReplicaSpreading& spreading = *plugins_.spreading;
   const Share share = spreading.shareOf(choice.node);
-  exposed_ = passOver(attempt, SpreadGoal::kBetterNodeInUse, choice, [&](NodeIndex node) {
-    return spreading.shareOf(node) <= share ? spreading.exposureOn(node) : kWorstRank;
-  });
+  const NodeIndex passed =
+      passOver(attempt, SpreadGoal::kBetterNodeInUse, choice, [&](NodeIndex node) {
+        return spreading.shareOf(node) <= share ? spreading.exposureOn(node) : kWorstRank;
+      });
+  if (exposed_ == kNoNode) exposed_ = passed;
 }
 
 // Returns whether the workload stays in one zone, although a node in use in another one has room.
@@ -241,9 +245,9 @@ void NodeSearch::spreadFromTotals(const Attempt& attempt, Choice& choice) {
       crowded_ = passOver(attempt, SpreadGoal::kSecondNode, choice,
                           [&](NodeIndex node) { return shortfall[node]; });
   } else if (const Share share = spreading.shareOf(choice.node); share != Share::kFair) {
-    crowded_ = passOver(attempt, goalFor(share), choice, [&](NodeIndex node) {
-      return static_cast<std::uint64_t>(spreading.shareOf(node));
-    });
+    (isOfQuorum(share) ? exposed_ : crowded_) = passOver(
+        attempt, goalFor(share), choice,
+        [&](NodeIndex node) { return static_cast<std::uint64_t>(spreading.shareOf(node)); });
   }
   if (spreading.exposureOn(choice.node) > 0) reduceExposure(attempt, choice);
   // The workload still gets its second zone, on an empty node if that costs less.

@@ -114,14 +114,24 @@ class ReplicaSpreading {
   [[nodiscard]] virtual placement::RoomTaken roomTakenOn(const Shape& shape,
                                                          placement::NodeIndex node) = 0;
 
-  // The first rule looks at the node's share of the replicas of the pod's workload. A node with
-  // kMost or kAll should not get another one.
-  enum class Share : std::uint8_t { kFair, kMost, kAll };
+  // The first rule looks at the node's share of the replicas of the pod's workload. Only a node
+  // with kFair should get another one, and later values are worse. Those between kMost and kAll say
+  // that the node or its zone would get the majority of a possible quorum. Of several quorums, such
+  // as a shard and its whole cluster, the smallest one matters most.
+  enum class Share : std::uint8_t {
+    kFair,
+    kMost,
+    kLargerMajorityInZone,
+    kMajorityInZone,
+    kLargerMajority,
+    kMajority,
+    kAll,
+  };
   [[nodiscard]] virtual Share shareOf(placement::NodeIndex node) const = 0;
 
   // The second rule. A pod is exposed on a node if the loss of the node or of its zone would then
-  // take all pods of its workload, or the majority of a possible quorum. Lower is better, and 0
-  // means not exposed.
+  // take all pods of its workload, or half of a possible quorum. Lower is better, and 0 means
+  // not exposed.
   [[nodiscard]] virtual std::uint64_t exposureOn(placement::NodeIndex node) const = 0;
   [[nodiscard]] virtual bool zoneHasAll(placement::NodeIndex node) const = 0;
 

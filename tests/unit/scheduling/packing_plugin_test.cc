@@ -263,6 +263,102 @@ TEST_F(PackingCluster, WithoutZonesAStatefulSetSpreadsOverThreeNodesInUse) {
   EXPECT_EQ(place(3, wanting(100), "StatefulSet"), (PodsByNode{{"a", 1}, {"b", 1}, {"c", 1}}));
 }
 
+// Nine equal nodes are empty, except for a1. Their names begin with their zone.
+class Quorums : public PackingCluster {
+ protected:
+  void addNodes(int zones) {
+    for (int i = 0; i < 9; ++i) {
+      const std::string zone(1, static_cast<char>('a' + i % zones));
+      add(sized(zone + std::to_string(1 + i / zones), 16).zone(zone));
+    }
+    run(4000, "a1");
+  }
+  void addService() {
+    kubeapi::Service service;
+    service.meta.ns = "default";
+    service.meta.name = "db";
+    service.selector = labels({{"app", "db"}});
+    harness().see(std::make_shared<const kubeapi::Service>(service));
+  }
+  static PodBuilder member(const std::string& name = "") {
+    return wanting(500, name).label("app", "db");
+  }
+  static PodsByNode byZone(const PodsByNode& members) {
+    PodsByNode zones;
+    for (const auto& [node, count] : members) zones[node.substr(0, 1)] += count;
+    return zones;
+  }
+  static int most(const PodsByNode& members) {
+    return std::ranges::max_element(members, {}, &PodsByNode::value_type::second)->second;
+  }
+};
+
+class QuorumSizes : public Quorums, public ::testing::WithParamInterface<std::tuple<int, int>> {};
+
+TEST_P(QuorumSizes, TheMajorityIsKeptApartOnAsFewEmptyNodesAsThatTakes) {
+  const auto [size, zones] = GetParam();
+  addNodes(zones);
+  const PodsByNode members = place(size, member(), "StatefulSet");
+  EXPECT_LE(most(members), size / 2);
+  EXPECT_EQ(most(byZone(members)), zones == 1 ? size : zones == 2 ? size / 2 + 1 : size / 2);
+  EXPECT_EQ(members.size(), 3U);
+}
+
+INSTANTIATE_TEST_SUITE_P(, QuorumSizes,
+                         ::testing::Combine(::testing::Values(3, 5, 7), ::testing::Range(1, 4)));
+
+TEST_F(Quorums, MembersThatAreCreatedTogetherAreKeptApart) {
+  addNodes(3);
+  addService();
+  for (const std::string name : {"x", "y", "z"})
+    harness().add(member(name).owner("PodSet", "db").build());
+  harness().settle();
+  PodsByNode members;
+  for (const char* name : {"x", "y", "z"}) ++members[harness().boundTo(name)];
+  EXPECT_EQ(byZone(members), (PodsByNode{{"a", 1}, {"b", 1}, {"c", 1}}));
+}
+
+TEST_F(Quorums, AnOperatorsPodsWithClaimsAreKeptApartBeforeTheirServiceExists) {
+  addNodes(3);
+  PodsByNode members;
+  for (const std::string name : {"x", "y", "z"}) {
+    harness().see(makeVolume(name));
+    harness().see(makeClaim(name).boundTo(name));
+    harness().add(member(name).owner("PodSet", "db").claim(name).build());
+    harness().settle();
+    ++members[harness().boundTo(name)];
+  }
+  EXPECT_EQ(byZone(members), (PodsByNode{{"a", 1}, {"b", 1}, {"c", 1}}));
+}
+
+TEST_F(Quorums, ADeploymentOpensOnlyItsSecondNode) {
+  addNodes(3);
+  addService();
+  EXPECT_EQ(deploy(3, member()).size(), 2U);
+}
+
+TEST_F(Quorums, TheSmallestQuorumOfAPodChoosesItsZone) {
+  addNodes(3);
+  addService();
+  for (const std::string node : {"c1", "c2", "c3"})
+    harness().add(member("broker-" + node).owner("StatefulSet", "brokers").node(node));
+  EXPECT_EQ(byZone(place(3, member(), "StatefulSet")), (PodsByNode{{"a", 1}, {"b", 1}, {"c", 1}}));
+}
+
+TEST_F(Quorums, AMajoritySharesANodeRatherThanStayPendingOrOpenAGpuNode) {
+  for (const char* name : {"a", "b"}) add(sized(name, 16));
+  add(sized("gpu", 16).allocatable(kGpu, "4"));
+  EXPECT_THAT(place(3, member(), "StatefulSet"),
+              ::testing::ElementsAre(::testing::Key("a"), ::testing::Key("b")));
+}
+
+TEST_F(Quorums, APreferredZoneTakesPrecedenceOverTheOtherZones) {
+  addNodes(3);
+  const PodBuilder pod = member().preferNode(100, "topology.kubernetes.io/zone",
+                                             kubeapi::SelectorOperator::kIn, {"b"});
+  EXPECT_EQ(place(3, pod, "StatefulSet"), (PodsByNode{{"b1", 1}, {"b2", 1}, {"b3", 1}}));
+}
+
 TEST_F(PackingCluster, SpreadReplicasFalseDisablesTheSpreading) {
   args().spread_replicas = false;
   for (const char* name : {"a", "b"}) add(sized(name, 16).zone(name));

@@ -53,6 +53,13 @@ TEST_F(ServiceReplicas, PodsOfSeparateStatefulSetsAreSpreadOverThreeNodes) {
   EXPECT_EQ(nodesOfThree([](PodBuilder& pod, auto name) { pod.owner("StatefulSet", name); }), 3U);
 }
 
+TEST_F(ServiceReplicas, APrimaryAndTheStatefulSetOfItsReplicasAreSpreadOverThreeNodes) {
+  EXPECT_EQ(nodesOfThree([](PodBuilder& pod, std::string_view name) {
+              pod.owner("StatefulSet", name == "a" ? "primary" : "replicas");
+            }),
+            3U);
+}
+
 TEST_F(ServiceReplicas, PodsAreSpreadEvenIfEachAlsoHasItsOwnService) {
   EXPECT_EQ(nodesOfThree([&](PodBuilder& pod, auto name) {
               addService("id", name);

@@ -1,8 +1,8 @@
 // Defines which pods are replicas of each other, for both the scheduler and the planner:
 //
 //   1. the pods of one ReplicaSet, StatefulSet or ReplicationController (replica_counts.h)
-//   2. for a pod without such siblings, the pods of each of its Services; if it has a Service, also
-//      the pods of any other kind of controller
+//   2. for a pod without such siblings, or of a possible quorum, the pods of each of its Services;
+//      if it has a Service or a claim, also the pods of any other kind of controller
 //
 // Pure functions.
 #pragma once

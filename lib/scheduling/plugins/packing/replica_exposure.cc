@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "conventions/node_labels.h"
+#include "scheduling/cache/node_bound/expected_pods.h"
 #include "scheduling/cache/peers/replicas.h"
 
 namespace stowage::scheduling {
@@ -22,16 +23,23 @@ void ReplicaExposure::setPod(ClusterCache& cache, const kubeapi::Pod& pod) {
       groups_.push_back({&replicas});
   };
   const SparseCounts* siblings = peers.replicas().siblingsOf(pod);
-  if (siblings != nullptr && hasReplicatingController(pod)) add(*siblings);
-  if (groups_.empty()) {
+  const bool is_replicated = hasReplicatingController(pod);
+  if (siblings != nullptr && is_replicated) add(*siblings);
+  needs_majority_ = mayNeedMajority(pod);
+  // A quorum may consist of several StatefulSets, such as a primary and its replicas.
+  if (groups_.empty() || needs_majority_) {
     // These few counters are the most recently used ones, so none displaces another.
     for (const ServiceReplicas& each : serviceReplicasOf(pod, cache.workloads(), peers.replicas()))
       add(peers.counters().count(each.pods));
-    // An operator may run a small quorum behind the same Service as its other pods.
-    if (siblings != nullptr && !groups_.empty()) add(*siblings);
+    // An operator may run a small quorum behind the same Service as its other pods. Pods with
+    // claims count even without one, because it may come after their volumes have tied them down.
+    if (siblings != nullptr && !is_replicated &&
+        (!groups_.empty() || (!firstClaimOf(pod).empty() && isLastingServer(pod))))
+      add(*siblings);
   }
   if (groups_.empty()) return;
-  needs_majority_ = mayNeedMajority(pod);
+  smallest_ = groups_.front().by_node->total();
+  for (const Group& group : groups_) smallest_ = std::min(smallest_, group.by_node->total());
   zones_ = severalZones(peers);
   if (zones_ == nullptr) return;
   for (Group& group : groups_) countZones(group);
@@ -49,14 +57,22 @@ void ReplicaExposure::countZones(Group& group) const {
 }
 
 // A node may have half of the replicas, rounded up, including this pod. The pod exceeds that limit
-// if the node already has more than half of the existing replicas.
+// if the node already has more than half of the existing replicas. It completes a majority where
+// at least half of them are. The final number of replicas is unknown, so each pod may be the last.
 ReplicaSpreading::Share ReplicaExposure::shareOf(placement::NodeIndex node) const {
   using enum ReplicaSpreading::Share;
   ReplicaSpreading::Share share = kFair;
   for (const Group& group : groups_) {
     const std::uint32_t on_node = group.by_node->at(node);
-    if (on_node == group.by_node->total()) return kAll;
-    if (2 * on_node > group.by_node->total()) share = kMost;
+    const std::uint32_t all = group.by_node->total();
+    if (on_node == all) return kAll;
+    if (!needs_majority_) {
+      if (2 * on_node > all) share = kMost;
+    } else if (2 * on_node >= all) {
+      share = std::max(share, all == smallest_ ? kMajority : kLargerMajority);
+    } else if (zones_ != nullptr && 2 * group.in_zone[zones_->of()[node]] >= all) {
+      share = std::max(share, all == smallest_ ? kMajorityInZone : kLargerMajorityInZone);
+    }
   }
   return share;
 }

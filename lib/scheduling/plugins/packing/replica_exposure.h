@@ -39,6 +39,7 @@ class ReplicaExposure {
 
   std::vector<Group> groups_;
   bool needs_majority_ = false;
+  std::uint32_t smallest_ = 0;         // The placed pods of the smallest group.
   const KeyDomains* zones_ = nullptr;  // Null if there are fewer than two zones.
 };
 
