@@ -1,11 +1,12 @@
 // Reports what Packing tries to avoid but cannot guarantee: node-bound pods without room, and
-// replicas that share one node (docs/guides/placement.md).
+// replicas that share one node or zone (docs/guides/placement.md).
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
 
 #include "check/rules.h"
+#include "conventions/node_labels.h"
 #include "explain/object_text.h"
 #include "input/missing_input.h"
 #include "planning/rules/replica_spreads.h"
@@ -69,13 +70,18 @@ void checkNodeBoundPods(const snapshot::Snapshot& snapshot, std::vector<CheckFin
                  "a PriorityClass above their neighbours (docs/guides/placement.md)"});
 }
 
-void checkReplicasOnOneNode(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out) {
-  planning::ReplicaSpreads spreads;
-  for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
-    if (occupiesNode(*pod) && scheduling::isLastingServer(*pod))
-      spreads.add(*pod, {pod->spec.node_name, {}});
+void addReplicas(const snapshot::ClusterObjects& objects, planning::ReplicaSpreads& spreads) {
+  for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
+    if (!occupiesNode(*pod) || !scheduling::isLastingServer(*pod)) continue;
+    const kubeapi::NodePtr node = objects.find<kubeapi::Node>({}, pod->spec.node_name);
+    spreads.add(
+        *pod, {pod->spec.node_name, node == nullptr ? base::Symbol() : conventions::zoneOf(*node)});
   }
-  spreads.addServices(snapshot.objects);
+  spreads.addServices(objects);
+}
+
+void checkReplicasOnOneNode(const planning::ReplicaSpreads& spreads,
+                            std::vector<CheckFinding>& out) {
   std::vector<std::string> names;
   for (const planning::WorkloadSpread* workload : spreads.replicated()) {
     if (workload->isOnOneNode()) names.push_back(workload->name());
@@ -89,13 +95,47 @@ void checkReplicasOnOneNode(const snapshot::Snapshot& snapshot, std::vector<Chec
        "topologySpreadConstraints (docs/guides/placement.md)"});
 }
 
+std::size_t countZones(const snapshot::ClusterObjects& objects) {
+  std::set<base::Symbol> zones;
+  for (const auto& node : objects.all<kubeapi::Node>()) zones.insert(conventions::zoneOf(*node));
+  zones.erase(base::Symbol());
+  return zones.size();
+}
+
+void checkMajorities(const planning::ReplicaSpreads& spreads, std::size_t zones,
+                     std::vector<CheckFinding>& out) {
+  std::vector<std::string> names;
+  for (const planning::WorkloadSpread* quorum : spreads.possibleQuorums()) {
+    if (quorum->isOnOneNode()) continue;  // checkReplicasOnOneNode() reports it.
+    const auto [node, zone] = quorum->placeOfMajority();
+    // Of two zones, one has the majority in any case.
+    const bool could_use_more_zones = zones > (quorum->isInOneZone() ? 1U : 2U);
+    if (!node.empty()) {
+      names.push_back(fmt::format("{} on {}", quorum->name(), node.view()));
+    } else if (!zone.empty() && could_use_more_zones) {
+      names.push_back(fmt::format("{} in zone {}", quorum->name(), zone.view()));
+    }
+  }
+  if (names.empty()) return;
+  out.push_back(
+      {Severity::kNote, "majority-in-one-place",
+       fmt::format("the failure of one node or zone would stop the majority of {}: {}",
+                   explain::counted(names.size(), "possible quorum"), input::firstFewNames(names)),
+       "restart one of these members while another node or zone has room for it. If its volume "
+       "ties it there, replace the member with one that has a new claim "
+       "(docs/guides/placement.md)"});
+}
+
 }  // namespace
 
 void checkPlacementRisks(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out) {
   // With a single node, no other placement is possible.
   if (snapshot.objects.all<kubeapi::Node>().size() < 2) return;
   checkNodeBoundPods(snapshot, out);
-  checkReplicasOnOneNode(snapshot, out);
+  planning::ReplicaSpreads spreads;
+  addReplicas(snapshot.objects, spreads);
+  checkReplicasOnOneNode(spreads, out);
+  checkMajorities(spreads, countZones(snapshot.objects), out);
 }
 
 }  // namespace stowage::check

@@ -76,8 +76,9 @@ void ReplicaSpreads::addServices(const snapshot::ClusterObjects& objects) {
   scheduling::SelectorIndex<Members> index;
   for (PodSpread& each : pods_) {
     const kubeapi::Pod& pod = *each.pod_;
-    if (scheduling::hasReplicatingController(pod) && each.podsOfController() > 1) continue;
     const bool needs_majority = scheduling::mayNeedMajority(pod);
+    if (!needs_majority && scheduling::hasReplicatingController(pod) && each.podsOfController() > 1)
+      continue;
     for (scheduling::ServiceReplicas& replicas :
          scheduling::serviceReplicasOf(pod, services, placed)) {
       const std::string name = nameOfReplicas(replicas, pod.meta.ns);
@@ -115,6 +116,25 @@ std::vector<const WorkloadSpread*> ReplicaSpreads::replicated() const {
       add_once(each.controller_);
     } else {
       for (const WorkloadSpread* service : each.limiting_services_) add_once(service);
+    }
+  }
+  return found;
+}
+
+std::vector<const WorkloadSpread*> ReplicaSpreads::possibleQuorums() const {
+  std::vector<const WorkloadSpread*> found;
+  std::unordered_set<const WorkloadSpread*> seen;
+  const auto add_once = [&](const WorkloadSpread* spread) {
+    if (spread->needsMajority() && spread->pods() > 2 && seen.insert(spread).second)
+      found.push_back(spread);
+  };
+  for (const PodSpread& each : pods_) {
+    if (each.controller_ != nullptr) add_once(each.controller_);
+    // A Service of the same size has the same pods, as a headless one often does.
+    std::unordered_set<std::size_t> sizes;
+    if (each.controller_ != nullptr) sizes.insert(each.podsOfController());
+    for (const WorkloadSpread* service : each.limiting_services_) {
+      if (sizes.insert(service->pods()).second) add_once(service);
     }
   }
   return found;

@@ -29,7 +29,7 @@ class PodSpread {
   const kubeapi::Pod* pod_ = nullptr;
   Place home_;
   WorkloadSpread* controller_ = nullptr;
-  // A pod with siblings counts in its Services, but only its controller limits its moves.
+  // A pod with siblings counts in its Services, but they limit only the moves of a possible quorum.
   std::vector<WorkloadSpread*> counting_services_;
   std::vector<const WorkloadSpread*> limiting_services_;
 };
@@ -48,6 +48,8 @@ class ReplicaSpreads {
   void remember();
   // Returns the controllers with several pods, and the Services that join the remaining pods.
   [[nodiscard]] std::vector<const WorkloadSpread*> replicated() const;
+  // Returns the controllers and Services whose three or more pods may form a quorum.
+  [[nodiscard]] std::vector<const WorkloadSpread*> possibleQuorums() const;
 
  private:
   std::deque<PodSpread> pods_;

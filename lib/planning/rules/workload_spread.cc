@@ -18,9 +18,19 @@ std::size_t WorkloadSpread::Domains::most() const {
   return most;
 }
 
+Symbol WorkloadSpread::Domains::withMoreThan(std::size_t count) const {
+  const auto found =
+      std::ranges::find_if(pods, [&](const auto& each) { return each.second > count; });
+  return found == pods.end() ? Symbol() : found->first;
+}
+
 bool WorkloadSpread::Domains::overflows(const Symbol& domain, std::size_t fatal) const {
   const std::size_t then = in(domain) + 1;
   return then >= fatal && then > most();
+}
+
+Place WorkloadSpread::placeOfMajority() const {
+  return {nodes_.withMoreThan(pods_ / 2), zones_.withMoreThan(pods_ / 2)};
 }
 
 void WorkloadSpread::add(const Place& place) {

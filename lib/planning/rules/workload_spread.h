@@ -36,6 +36,10 @@ class WorkloadSpread {
   [[nodiscard]] bool isOnOneNode() const { return nodes_.pods.size() == 1; }
   [[nodiscard]] bool isInOneZone() const { return zones_.pods.size() == 1; }
 
+  [[nodiscard]] bool needsMajority() const { return needs_majority_; }
+  // Returns the node and the zone that have more than half of the pods. Each may be empty.
+  [[nodiscard]] Place placeOfMajority() const;
+
   void add(const Place& place);
   void move(const Place& from, const Place& to);
   // Records the current state, with which all later moves are compared.
@@ -55,6 +59,7 @@ class WorkloadSpread {
 
     [[nodiscard]] std::size_t in(const Symbol& domain) const;
     [[nodiscard]] std::size_t most() const;
+    [[nodiscard]] Symbol withMoreThan(std::size_t count) const;
     // Returns whether one more pod makes this node or zone the fullest so far, with at least
     // `fatal` pods.
     [[nodiscard]] bool overflows(const Symbol& domain, std::size_t fatal) const;
