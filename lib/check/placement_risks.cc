@@ -122,7 +122,7 @@ void checkMajorities(const planning::ReplicaSpreads& spreads, std::size_t zones,
        fmt::format("the failure of one node or zone would stop the majority of {}: {}",
                    explain::counted(names.size(), "possible quorum"), input::firstFewNames(names)),
        "restart one of these members while another node or zone has room for it. If its volume "
-       "ties it there, replace the member with one that has a new claim "
+       "ties it there, it needs a new claim, and the others must have all of its data "
        "(docs/guides/placement.md)"});
 }
 
