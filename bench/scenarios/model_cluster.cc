@@ -33,11 +33,8 @@ ModelCluster::ModelCluster(const Scenario& scenario, const scheduling::Profile& 
 }
 
 void ModelCluster::startScheduler(const snapshot::ClusterObjects& objects) {
+  if (scheduler_ != nullptr) options_.now = scheduler_->now();
   scheduler_ = std::make_unique<simulation::VirtualCluster>(objects, options_);
-}
-
-void ModelCluster::removeNode(const Symbol& name) {
-  scheduler_->apply(lasting_.remove<kubeapi::Node>({}, name));
 }
 
 void ModelCluster::addStorageDrivers() {
@@ -71,6 +68,7 @@ void ModelCluster::ensureClaim(const Symbol& ns, const Symbol& name,
 
 void ModelCluster::show(const PodChange& change) {
   if (change.after == nullptr) {
+    starts_.erase(change.before->meta.uid);
     pods_.erase(change.before->meta.uid);
   } else {
     pods_[change.after->meta.uid] = change.after;
@@ -87,15 +85,38 @@ Symbol ModelCluster::create(kubeapi::Pod pod) {
 
 void ModelCluster::terminate(const Symbol& uid) {
   auto next = std::make_shared<kubeapi::Pod>(*pod(uid));
-  next->meta.deletion_time = base::WallTime();
+  next->meta.deletion_time = scheduler_->now();
   show({pod(uid), next});
   terminating_.push_back(uid);
+}
+
+void ModelCluster::succeed(const Symbol& uid) {
+  auto next = std::make_shared<kubeapi::Pod>(*pod(uid));
+  next->status.phase = "Succeeded";
+  next->status.conditions.front().status = "False";
+  next->status.conditions.front().reason = "PodCompleted";
+  show({pod(uid), next});
+  show({next, nullptr});
+}
+
+void ModelCluster::wait(std::chrono::minutes time) {
+  elapsed_ += time;
+  scheduler_->advance(time);
+}
+
+std::chrono::minutes ModelCluster::runtimeOf(const Symbol& uid) const {
+  const auto start = starts_.find(uid);
+  return start == starts_.end() ? std::chrono::minutes(0) : elapsed_ - start->second;
 }
 
 void ModelCluster::bind(const Symbol& uid, const Symbol& node) {
   auto next = std::make_shared<kubeapi::Pod>(*pod(uid));
   next->spec.node_name = node;
   next->status.phase = "Running";
+  if (next->spec.runs_to_completion) {
+    next->status.start_time = scheduler_->now();
+    starts_[uid] = elapsed_;
+  }
   kubeapi::Condition& ready = next->status.conditions.emplace_back();
   ready.type = "Ready";
   ready.status = "True";

@@ -34,11 +34,24 @@ void Player::settle() {
                 [&](std::size_t workload) { return !controllers_[workload].isRollingOut(); });
 }
 
+void Player::wait(std::chrono::minutes time) {
+  for (; time.count() > 0; --time) {
+    cluster_.wait(std::chrono::minutes(1));
+    bool any_ended = false;
+    for (std::size_t i = 0; i < controllers_.size(); ++i) {
+      if (!controllers_[i].finishJobs()) continue;
+      busy_.insert(i);
+      any_ended = true;
+    }
+    if (any_ended) settle();
+  }
+}
+
 void Player::emptyNode(kubeapi::Node node, bool returns) {
   if (cluster_.lasting().find<kubeapi::Node>({}, node.meta.name) == nullptr) return;
   node.unschedulable = true;
   cluster_.put(node);
-  if (!returns) cluster_.removeNode(node.meta.name);
+  if (!returns) cluster_.remove<kubeapi::Node>({}, node.meta.name);
   for (std::size_t i = 0; i < controllers_.size(); ++i) change(i).evictFrom(node.meta.name);
   cluster_.schedule();
   if (!returns) return;
@@ -53,6 +66,9 @@ void Player::play(const Scenario::Step& step) {
   switch (step.kind) {
     case kScale:
       change(step.workload).scale(static_cast<std::size_t>(step.replicas));
+      break;
+    case kUninstall:
+      change(step.workload).uninstall();
       break;
     case kRollOut:
       change(step.workload).rollOut();
@@ -69,6 +85,9 @@ void Player::play(const Scenario::Step& step) {
       break;
     case kRestart:
       cluster_.startScheduler(objects());
+      break;
+    case kWait:
+      wait(step.time);
       break;
     case kMeasure:
       return;

@@ -26,6 +26,7 @@ class Player {
  private:
   WorkloadController& change(std::size_t workload);
   void settle();
+  void wait(std::chrono::minutes time);
   void emptyNode(kubeapi::Node node, bool returns);
 
   const Scenario& scenario_;

@@ -2,6 +2,7 @@
 // same for every policy. Plain values.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -53,22 +54,28 @@ struct Scenario {
     Storage storage = Storage::kNone;  // Each replica has a claim, but a Deployment has only one.
     bool has_service = false;
     bool surges = true;  // It is false for a Deployment with the strategy Recreate.
+    // If this is not zero, a Job's pods succeed after that time, and a CronJob starts the next
+    // ones.
+    std::chrono::minutes duration = {};
   };
   struct Step {
     enum class Kind : std::uint8_t {
-      kScale,  // This also creates, stops and starts a workload.
+      kScale,      // This also creates, stops and starts a workload.
+      kUninstall,  // The controllers are deleted, but the claims stay. kScale installs it again.
       kRollOut,
       kRollOutAll,
       kGrow,   // The workload rolls out with a quarter more requests.
       kDrain,  // The node is uncordoned once its pods have been replaced.
       kLoseNode,
       kRestart,  // The scheduler restarts.
+      kWait,     // Time passes. The other steps take none.
       kMeasure,
     };
     Kind kind = Kind::kScale;
     std::size_t workload = 0;
     int replicas = 0;  // of kScale
     std::size_t node = 0;
+    std::chrono::minutes time = {};  // of kWait
   };
 
   std::vector<Node> nodes;

@@ -29,8 +29,13 @@ kubeapi::OwnerReference WorkloadController::ownerOf(std::size_t ordinal) const {
       return {"apps/v1", "StatefulSet", name, name, true};
     case Kind::kDaemonSet:
       return {"apps/v1", "DaemonSet", name, name, true};
-    case Kind::kJob:
-      return {"batch/v1", "Job", name, name, true};
+    case Kind::kJob: {
+      // A CronJob adds the time to the names of its Jobs, in minutes since 1970.
+      constexpr std::size_t kFirstMinute = 29'000'000;
+      const auto minute = kFirstMinute + static_cast<std::size_t>(cluster_.elapsed().count());
+      const Symbol job = workload_.duration.count() > 0 ? Symbol(nameWith(minute)) : name;
+      return {"batch/v1", "Job", job, job, true};
+    }
     default:
       return {"example.com/v1", "PodSet", name, name, true};
   }
@@ -96,6 +101,11 @@ Symbol WorkloadController::createPod(std::size_t ordinal) {
     pod.meta.labels.set("set", pod.meta.name);
     pod.meta.name = pod.meta.name.str() + "-0";
   }
+  if (workload_.duration.count() > 0) {
+    const Symbol job = ownerOf(ordinal).name;
+    pod.meta.labels.set("batch.kubernetes.io/job-name", job);
+    pod.meta.name = job.str() + "-" + std::to_string(10'000 + ++created_);
+  }
   if (workload_.kind != Kind::kBarePods) pod.meta.owners.push_back(ownerOf(ordinal));
   pod.spec.runs_to_completion = workload_.kind == Kind::kJob;
   if (workload_.storage != Storage::kNone && workload_.kind != Kind::kDeployment) {
@@ -107,6 +117,7 @@ Symbol WorkloadController::createPod(std::size_t ordinal) {
 
 void WorkloadController::scale(std::size_t replicas) {
   replicas_ = replicas;
+  is_installed_ = true;
   if (revision_ == 0) {
     revision_ = 1;
     createSharedObjects();
@@ -115,8 +126,19 @@ void WorkloadController::scale(std::size_t replicas) {
   putControllers();
 }
 
+void WorkloadController::uninstall() {
+  const kubeapi::ObjectMeta& meta = workload_.pod.meta;
+  // The garbage collector deletes the ReplicaSets of a Deployment in any order.
+  for (std::size_t i = revision_; i > 0; --i)
+    cluster_.remove<kubeapi::ReplicaSet>(meta.ns, nameWith(i));
+  for (std::size_t i = 0; i < replicas_; ++i)
+    cluster_.remove<kubeapi::StatefulSet>(meta.ns, ownerOf(i).name);
+  replicas_ = 0;
+  is_installed_ = false;
+}
+
 void WorkloadController::rollOut() {
-  if (revision_ == 0 || workload_.kind == Kind::kJob || workload_.kind == Kind::kDaemonSet) return;
+  if (!is_installed_ || workload_.kind == Kind::kJob || workload_.kind == Kind::kDaemonSet) return;
   ++revision_;
   putControllers();
   if (workload_.kind == Kind::kDeployment) {
@@ -142,6 +164,17 @@ void WorkloadController::evictFrom(const Symbol& node) {
     }
     if (workload_.kind == Kind::kDeployment) std::erase(*pods, Symbol());
   }
+}
+
+bool WorkloadController::finishJobs() {
+  if (workload_.duration.count() == 0) return false;
+  bool any_ended = false;
+  for (Symbol& uid : pods_) {
+    if (cluster_.runtimeOf(uid) < workload_.duration) continue;
+    cluster_.succeed(std::exchange(uid, {}));
+    any_ended = true;
+  }
+  return any_ended;
 }
 
 // A ReplicaSet first deletes a pending pod, then one on the node that has most of its pods, and

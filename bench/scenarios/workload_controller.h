@@ -18,9 +18,12 @@ class WorkloadController {
 
   // The first call creates the workload. Until then, the other changes do nothing.
   void scale(std::size_t replicas);
+  void uninstall();
   void rollOut();
   void growByAQuarter();
   void evictFrom(const Symbol& node);
+  // Ends the pods that have run for the workload's duration. Returns whether there were any.
+  bool finishJobs();
 
   // Does what is possible before the scheduler's next turn. Returns whether any pod has changed.
   bool reconcile();
@@ -54,6 +57,7 @@ class WorkloadController {
   std::size_t replicas_ = 0;
   std::size_t revision_ = 0;
   std::size_t created_ = 0;
+  bool is_installed_ = false;
   // These are UIDs. A Deployment has its oldest pod first. Other workloads have them by ordinal,
   // with an empty UID for a missing pod.
   std::vector<Symbol> pods_;

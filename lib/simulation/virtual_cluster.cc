@@ -97,6 +97,13 @@ class VirtualCluster::Impl {
     return takeResults();
   }
 
+  void advance(base::Duration time) {
+    clock_.advance(time);
+    scheduler_.runTimers();
+    answer();
+  }
+  [[nodiscard]] base::WallTime now() const { return clock_.wallNow(); }
+
   [[nodiscard]] Symbol nodeOf(const Symbol& uid) const {
     const auto found = pods_.find(uid);
     return found == pods_.end() ? Symbol() : found->second.node;
@@ -369,6 +376,8 @@ scheduling::Scheduler& VirtualCluster::scheduler() { return impl_->scheduler(); 
 std::vector<PodResult> VirtualCluster::schedule(const std::function<void(std::size_t)>& progress) {
   return impl_->schedule(progress);
 }
+void VirtualCluster::advance(base::Duration time) { impl_->advance(time); }
+base::WallTime VirtualCluster::now() const { return impl_->now(); }
 Symbol VirtualCluster::nodeOf(const kubeapi::Pod& pod) const { return impl_->nodeOf(pod.meta.uid); }
 const std::vector<kubeapi::PodPtr>& VirtualCluster::preempted() const { return impl_->preempted(); }
 

@@ -83,6 +83,9 @@ class VirtualCluster {
   // that have got a node, in the order of the decisions, then those that still wait, oldest first.
   // `progress` is called now and then with the number of pods that have got one.
   std::vector<PodResult> schedule(const std::function<void(std::size_t placed)>& progress = {});
+  // Moves the clock forward, and runs the scheduler's timers that are then due.
+  void advance(base::Duration time);
+  [[nodiscard]] base::WallTime now() const;
   // The node of a pod that was bound before or by schedule(). Empty: it has none.
   [[nodiscard]] Symbol nodeOf(const kubeapi::Pod& pod) const;
   // The pods that were deleted to make room for others, since the beginning.

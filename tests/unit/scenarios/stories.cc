@@ -17,10 +17,16 @@ class StoryWriter {
  public:
   explicit StoryWriter(std::uint64_t seed) : rng_(seed), has_volumes_(chance(0.7)) {
     addNodes();
+    const bool has_cron_jobs = chance(0.3);
+    if (has_cron_jobs) addCronJobs();
     const double target = 0.2 + 0.35 * rng_.uniform();
     for (int tries = 0; tries < 100 && (replicas_.empty() || load() < target); ++tries)
       addWorkload();
-    for (int i = 0; i < kChanges; ++i) addChange();
+    for (int i = 0; i < kChanges; ++i) {
+      if (has_cron_jobs)
+        story_.steps.push_back({.kind = Action::kWait, .time = Minutes(pick({3, 10, 20}))});
+      addChange();
+    }
   }
   Scenario take() { return std::move(story_); }
 
@@ -28,6 +34,7 @@ class StoryWriter {
   using Kind = Scenario::Workload::Kind;
   using Storage = Scenario::Workload::Storage;
   using Action = Scenario::Step::Kind;
+  using Minutes = std::chrono::minutes;
   static constexpr double kMaxLoad = 0.6;
   static constexpr int kChanges = 10;
 
@@ -108,15 +115,27 @@ class StoryWriter {
     addTie(workload.pod);
     const int replicas = isSingle(workload)          ? 1
                          : kind == Kind::kDeployment ? pick({1, 2, 2, 3, 4, 6, 10})
-                                                     : pick({1, 1, 2, 3, 3, 5});
+                                                     : pick({1, 1, 2, 3, 3, 3, 5, 7});
     create(std::move(workload), replicas);
   }
 
-  // Scales a workload to zero and back. Other workloads roll out in between, and may take the freed
-  // capacity.
+  // Short and long jobs recur throughout the story, so a scheduler can learn their durations.
+  void addCronJobs() {
+    for (const int minutes : {pick({2, 3}), pick({5, 8}), pick({25, 45})}) {
+      const double cores = pick({0.2, 0.5, 1.0});
+      Scenario::Workload workload = newWorkload(Kind::kJob, {cores, 2.5 * cores});
+      workload.duration = Minutes(minutes);
+      create(std::move(workload), pick({1, 2, 4}));
+    }
+  }
+
+  // Scales a workload to zero and back, or installs it again onto its claims. Other workloads roll
+  // out in between, and may take the freed capacity.
   void stopAndStart(std::size_t workload) {
     const int replicas = replicas_[workload];
     scale(workload, 0);
+    if (story_.workloads[workload].storage != Storage::kNone && chance(0.4))
+      story_.steps.back().kind = Action::kUninstall;
     if (chance(0.3)) story_.steps.push_back({.kind = Action::kRestart});
     for (int i = 0; i < 2; ++i)
       story_.steps.push_back({.kind = Action::kRollOut, .workload = rng_.below(replicas_.size())});
@@ -125,7 +144,7 @@ class StoryWriter {
 
   void changeWorkload(std::size_t workload) {
     const Kind kind = story_.workloads[workload].kind;
-    if (kind == Kind::kDaemonSet) return;
+    if (kind == Kind::kDaemonSet || story_.workloads[workload].duration.count() > 0) return;
     if (kind == Kind::kJob) return scale(workload, 0);
     const int replicas = replicas_[workload];
     const Size size = sizes_[workload];
@@ -176,6 +195,7 @@ std::string describeWorkload(const Scenario::Workload& workload) {
   for (const auto& [key, value] : spec.node_selector) ties += ", selects " + value.str();
   if (!spec.affinity.pod_affinity.empty()) ties += ", pod affinity";
   if (!spec.containers.front().ports.empty()) ties += ", host port";
+  if (workload.duration.count() > 0) ties += fmt::format(", {} min", workload.duration.count());
   if (workload.has_service) ties += ", Service";
   return fmt::format("{} ({}, {} cores, {} GiB{})", workload.pod.meta.name.view(),
                      kKinds.at(static_cast<std::size_t>(workload.kind)), workload.requests.cores,
@@ -192,6 +212,8 @@ std::string describe(const Scenario& story, const Scenario::Step& step) {
   switch (step.kind) {
     case kScale:
       return fmt::format("scale {} to {}", workload, step.replicas);
+    case kUninstall:
+      return "uninstall " + workload;
     case kRollOut:
       return "roll out " + workload;
     case kRollOutAll:
@@ -204,6 +226,8 @@ std::string describe(const Scenario& story, const Scenario::Step& step) {
       return fmt::format("lose node-{}", step.node);
     case kRestart:
       return "restart the scheduler";
+    case kWait:
+      return fmt::format("wait {} minutes", step.time.count());
     case kMeasure:
       break;
   }

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <utility>
 
 #include "scenarios/objects.h"
@@ -25,36 +24,59 @@ const scheduling::Profile& controlProfile() {
   return profile;
 }
 
+// The running pods of one workload, by node or by zone.
+struct Spread {
+  std::map<Symbol, std::size_t> pods;
+
+  // Returns the node or zone that has more than half of the replicas, or an empty name.
+  [[nodiscard]] Symbol withMajorityOf(std::size_t replicas) const {
+    for (const auto& [name, count] : pods) {
+      if (2 * count > replicas) return name;
+    }
+    return {};
+  }
+};
+
 // The state of one workload, as its users see it.
 struct Symptoms {
   Symptoms(Player& player, std::size_t workload) {
     static const Symbol zone(kZone);
     const WorkloadController& controller = player.controllers()[workload];
-    const bool serves = controller.workload().has_service &&
-                        controller.workload().kind != Scenario::Workload::Kind::kJob;
+    const bool serves = isPossibleQuorum(controller.workload()) ||
+                        (controller.workload().has_service &&
+                         controller.workload().kind != Scenario::Workload::Kind::kJob);
     for (const kubeapi::PodPtr& pod : controller.pods()) {
       if (pod->spec.node_name.empty()) {
         pending.push_back(pod);
       } else if (serves) {
-        ++replicas;
-        nodes.insert(pod->spec.node_name);
-        zones.insert(*player.cluster()
+        ++running;
+        ++nodes.pods[pod->spec.node_name];
+        ++zones.pods[*player.cluster()
                           .lasting()
                           .find<kubeapi::Node>({}, pod->spec.node_name)
-                          ->meta.labels.find(zone));
+                          ->meta.labels.find(zone)];
       }
+    }
+    if (isPossibleQuorum(controller.workload()) && controller.replicas() > 2) {
+      majority_node = nodes.withMajorityOf(controller.replicas());
+      majority_zone = zones.withMajorityOf(controller.replicas());
     }
   }
 
   [[nodiscard]] bool isWorseThan(const Symptoms& control, std::string_view kind) const {
     if (kind == kPending) return pending.size() > control.pending.size();
-    return (kind == kOneNode ? control.nodes : control.zones).size() > 1;
+    if (kind == kMajorityOnNode) return control.majority_node.empty();
+    if (kind == kMajorityInZone) return control.majority_zone.empty();
+    return (kind == kOneNode ? control.nodes : control.zones).pods.size() > 1;
   }
 
   std::vector<kubeapi::PodPtr> pending;
-  std::size_t replicas = 0;  // This and the next two fields cover running pods behind a Service.
-  std::set<Symbol> nodes;
-  std::set<Symbol> zones;
+  // The other fields cover the pods of a possible quorum, or behind a Service.
+  std::size_t running = 0;
+  Spread nodes;
+  Spread zones;
+  Symbol majority_node;
+  Symbol majority_zone;
 };
 
 // A possible harm after one step, which has not yet been compared with the controls.
@@ -69,27 +91,26 @@ std::vector<Suspicion> findSuspicions(const Scenario& story, const scheduling::P
   Player player(story, profile);
   Witness witness(player);
   std::vector<Suspicion> found;
-  // In a scale-down the controller chooses which pods remain. If they share a node or zone, the
-  // scheduler is not the cause.
-  std::set<std::size_t> scaled_down;
   for (std::size_t at = 0; at < story.steps.size(); ++at) {
     const Scenario::Step& step = story.steps[at];
-    if (step.kind == Scenario::Step::Kind::kScale && step.replicas > 0 &&
-        std::cmp_less(step.replicas, player.controllers()[step.workload].replicas()))
-      scaled_down.insert(step.workload);
     witness.beforeStep(step);
     player.play(step);
+    witness.afterStep();
     cost += measure(player).cost / static_cast<double>(story.steps.size());
     for (std::size_t workload = 0; workload < story.workloads.size(); ++workload) {
       const Symptoms seen(player, workload);
       for (const kubeapi::PodPtr& pod : seen.pending)
         found.push_back({at, {kPending, workload, witness.whyPending(pod)}, seen});
-      if (seen.nodes.size() > 1) scaled_down.erase(workload);
-      if (seen.replicas < 2 || scaled_down.contains(workload)) continue;
-      if (seen.nodes.size() == 1)
-        found.push_back({at, {kOneNode, workload, witness.whyOnOneNode(workload)}, seen});
-      if (seen.zones.size() == 1 && witness.missedAZone(workload))
-        found.push_back({at, {kOneZone, workload}, seen});
+      const auto suspect = [&](std::string_view kind, const Exception* exception) {
+        found.push_back({at, {kind, workload, exception}, seen});
+      };
+      if (!seen.majority_node.empty())
+        suspect(kMajorityOnNode, witness.whyMajorityIn(workload, kHostname, seen.majority_node));
+      if (!seen.majority_zone.empty())
+        suspect(kMajorityInZone, witness.whyMajorityIn(workload, kZone, seen.majority_zone));
+      if (seen.running < 2) continue;
+      if (seen.nodes.pods.size() == 1) suspect(kOneNode, witness.whyAllIn(workload, kHostname));
+      if (seen.zones.pods.size() == 1) suspect(kOneZone, witness.whyAllIn(workload, kZone));
     }
   }
   return found;
@@ -142,7 +163,8 @@ std::string explainHarm(Scenario story, const scheduling::Profile& profile, cons
     // A workload's first step creates it. If that step is removed, its later steps are removed too.
     const auto is_of_same = [&](const Scenario::Step& step) {
       using enum Scenario::Step::Kind;
-      return (step.kind == kScale || step.kind == kRollOut || step.kind == kGrow) &&
+      return (step.kind == kScale || step.kind == kUninstall || step.kind == kRollOut ||
+              step.kind == kGrow) &&
              step.workload == story.steps.begin()[i].workload;
     };
     if (std::ranges::find_if(story.steps, is_of_same) == story.steps.begin() + i)

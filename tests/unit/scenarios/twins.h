@@ -14,6 +14,8 @@ namespace stowage::scenarios {
 inline constexpr std::string_view kPending = "a pod is pending";
 inline constexpr std::string_view kOneNode = "all replicas are on one node";
 inline constexpr std::string_view kOneZone = "all replicas are in one zone";
+inline constexpr std::string_view kMajorityOnNode = "a quorum's majority is on one node";
+inline constexpr std::string_view kMajorityInZone = "a quorum's majority is in one zone";
 
 struct Harm {
   std::string_view kind;

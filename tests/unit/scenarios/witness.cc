@@ -1,6 +1,7 @@
 #include "unit/scenarios/witness.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "scenarios/objects.h"
 
@@ -22,8 +23,14 @@ constexpr Exception kOnlyNodeIsFull{
 constexpr Exception kAllNodesAreFull{
     "all nodes are full",
     "no node of the pod's zone, pool or cluster has its capacity and ports free"};
-constexpr Exception kNoSecondNode{"no second node",
-                                  "no other node had room when the last replica was placed"};
+constexpr Exception kNoRoom{"no room", "no safer node had room when the replica was placed"};
+constexpr Exception kPrecedence{
+    "precedence",
+    "the room of all safer nodes was left for node-bound pods, or used by pods without requests"};
+constexpr Exception kOnlyEmptyNodes{
+    "only empty nodes", "the workload is no quorum, and only empty nodes had room in other zones"};
+constexpr Exception kOthersLeft{
+    "others left", "a scale-down or a rollout removed the replicas that ran elsewhere"};
 
 bool isNegative(const Size& size) {
   constexpr double kRounding = -5e-4;
@@ -40,6 +47,15 @@ std::int32_t hostPortOf(const kubeapi::Pod& pod) {
 }
 
 }  // namespace
+
+bool isPossibleQuorum(const Scenario::Workload& workload) {
+  using enum Scenario::Workload::Kind;
+  if (workload.kind == kOperator)
+    return workload.has_service || workload.storage != Scenario::Workload::Storage::kNone;
+  // Without a common owner, only a Service shows that pods belong together.
+  return workload.kind == kStatefulSet ||
+         (workload.has_service && (workload.kind == kSetPerReplica || workload.kind == kBarePods));
+}
 
 Witness::Witness(Player& player) : player_(player) {
   const Scenario& story = player.scenario();
@@ -89,8 +105,11 @@ std::vector<const Witness::Node*> Witness::allowedNodes(const Pod& pod,
                                         haveEqualLabel(node.object, volume_node->object, reach));
     for (const auto& [key, value] : pod.object->spec.node_selector)
       is_allowed = is_allowed && *node.object->meta.labels.find(key) == value;
+    if (const auto& required = pod.object->spec.affinity.node_required)
+      is_allowed = is_allowed && kubeapi::matches(*required, node.object->meta.labels, name);
     if (is_allowed) allowed.push_back(&node);
   }
+  if (allowed.size() > 1) std::erase(allowed, drained_);
   return allowed;
 }
 
@@ -132,8 +151,10 @@ bool Witness::wouldStarve(const Pod& pod, const Node& node) {
 }
 
 // Returns whether placing the pod leaves enough capacity for the pods that can run only on this
-// node. Those must be able to restart, raise their requests by 25%, and roll out one at a time.
-bool Witness::leavesRoom(const Pod& pod, const Node& node) const {
+// node. Those must be able to restart. With kToGrow, they must also be able to raise their requests
+// by 25%, and to roll out one at a time.
+bool Witness::leavesRoom(const Pod& pod, const Node& node, Room room) const {
+  const double growth = room == Room::kToGrow ? 1.25 : 1;
   std::map<Symbol, Pod> dependents = node.dependents;
   // Jobs count here too, because a Job may prepare a new local volume that a database uses later.
   const bool gets_local_volume = !pod.object->spec.volumes.empty() &&
@@ -153,10 +174,10 @@ bool Witness::leavesRoom(const Pod& pod, const Node& node) const {
     if (port != 0 && port == hostPortOf(*dependent.object) && name != nameOf(pod)) return false;
     const Scenario::Workload& workload = workloadOf(dependent);
     const bool is_deployment = workload.kind == WorkloadKind::kDeployment;
-    left.add(workload.requests, -1.25 * (is_deployment ? replicas_.at(dependent.workload) : 1));
+    left.add(workload.requests, -growth * (is_deployment ? replicas_.at(dependent.workload) : 1));
     Size beside_two_pods = node.usable;
     beside_two_pods.add(workload.requests, -2);
-    if (is_deployment && workload.surges && !isNegative(beside_two_pods))
+    if (room == Room::kToGrow && is_deployment && workload.surges && !isNegative(beside_two_pods))
       surge = {std::max(surge.cores, workload.requests.cores),
                std::max(surge.gib, workload.requests.gib)};
   }
@@ -164,42 +185,85 @@ bool Witness::leavesRoom(const Pod& pod, const Node& node) const {
   return !isNegative(left);
 }
 
-// Pods of a Deployment's earlier revisions do not count, because they will soon be deleted.
-std::set<const Witness::Node*> Witness::nodesOfSiblings(const Pod& pod) const {
+// Returns one entry for each replica. Pods of a Deployment's earlier revisions do not count,
+// because they will soon be deleted.
+std::vector<const Witness::Node*> Witness::nodesOfSiblings(const Pod& pod) const {
   const bool by_revision = workloadOf(pod).kind == WorkloadKind::kDeployment;
-  std::set<const Node*> nodes;
+  std::vector<const Node*> nodes;
   for (const auto& [name, node] : nodes_) {
     for (const Pod& other : node.pods) {
       if (other.workload == pod.workload && isWorkload(other) &&
           (!by_revision || other.object->meta.owners == pod.object->meta.owners))
-        nodes.insert(&node);
+        nodes.push_back(&node);
     }
   }
   return nodes;
 }
 
+Witness::Share Witness::shareOf(const Node& node, const Symbol& key,
+                                const std::vector<const Node*>& siblings) {
+  const auto beside = std::ranges::count_if(
+      siblings, [&](const Node* each) { return haveEqualLabel(each->object, node.object, key); });
+  if (beside == 0 || 2 * beside < std::ssize(siblings)) return Share::kLessThanHalf;
+  return beside == std::ssize(siblings) ? Share::kAll : Share::kHalfOrMore;
+}
+
+// Returns why the pod got no node or zone with a smaller share, or null if it could have had one.
+const Exception* Witness::whyNotBelow(Share share, const Pod& pod, const Symbol& key) const {
+  const std::vector<const Node*> siblings = nodesOfSiblings(pod);
+  const bool is_urgent = key == kHostname || isPossibleQuorum(workloadOf(pod));
+  const Exception* why = &kNoRoom;
+  for (const Node* other : allowedNodes(pod, volumeNodeOf(pod))) {
+    if (shareOf(*other, key, siblings) >= share || !fits(pod, *other)) continue;
+    if (wouldStarve(pod, *other) ||
+        !leavesRoom(pod, *other, is_urgent ? Room::kToReturn : Room::kToGrow)) {
+      if (why == &kNoRoom) why = &kPrecedence;
+    } else if (is_urgent || std::ranges::any_of(
+                                other->pods, [&](const Pod& each) { return isWorkload(each); })) {
+      return nullptr;
+    } else {
+      why = &kOnlyEmptyNodes;
+    }
+  }
+  return why;
+}
+
+void Witness::judgeSpreading(const Pod& pod, const Node& node, const Symbol& key) {
+  const Share share = shareOf(node, key, nodesOfSiblings(pod));
+  joined_all_.erase({pod.workload, key});
+  if (share == Share::kAll) joined_all_[{pod.workload, key}] = whyNotBelow(share, pod, key);
+  // A member that returns to its volume has no choice, so the reason for its first place remains.
+  const bool has_no_choice =
+      volumeNodeOf(pod) != nullptr &&
+      (key == kZone || workloadOf(pod).storage == Scenario::Workload::Storage::kLocal);
+  if (has_no_choice || !isPossibleQuorum(workloadOf(pod))) return;
+  joined_half_.erase({nameOf(pod), key});
+  if (share >= Share::kHalfOrMore)
+    joined_half_[{nameOf(pod), key}] = whyNotBelow(Share::kHalfOrMore, pod, key);
+}
+
+// Returns whether the pod takes the room of a node-bound pod, although another node is as safe for
+// its own replicas.
+bool Witness::isInTheWay(const Pod& pod, const Node& node) const {
+  if (pod.size.cores == 0 || leavesRoom(pod, node, Room::kToGrow)) return false;
+  const std::vector<const Node*> siblings = nodesOfSiblings(pod);
+  const auto is_as_safe = [&](const Node& other, const Symbol& key) {
+    if (isPossibleQuorum(workloadOf(pod)))
+      return shareOf(other, key, siblings) <= shareOf(node, key, siblings);
+    return key == kZone || shareOf(other, key, siblings) != Share::kAll;
+  };
+  return std::ranges::any_of(allowedNodes(pod, volumeNodeOf(pod)), [&](const Node* other) {
+    return other != &node && fits(pod, *other) && !wouldStarve(pod, *other) &&
+           leavesRoom(pod, *other, Room::kToGrow) && is_as_safe(*other, kHostname) &&
+           is_as_safe(*other, kZone);
+  });
+}
+
 void Witness::onBinding(Pod pod, Node& node) {
-  const std::set<const Node*> siblings = nodesOfSiblings(pod);
-  const auto has_all = [&](const Node* each) {
-    return siblings.size() == 1 && siblings.contains(each);
-  };
-  const auto in_this_zone = [&](const Node* each) {
-    return haveEqualLabel(each->object, node.object, kZone);
-  };
-  const bool zone_has_all = !siblings.empty() && std::ranges::all_of(siblings, in_this_zone);
-  const bool takes_room = pod.size.cores > 0 && !leavesRoom(pod, node);
-  missed_node_.erase(pod.workload);
-  missed_zone_.erase(pod.workload);
-  if (isWorkload(pod) && (zone_has_all || takes_room)) {
-    for (const Node* other : allowedNodes(pod, volumeNodeOf(pod))) {
-      if (other == &node || !fits(pod, *other) || wouldStarve(pod, *other) ||
-          !leavesRoom(pod, *other))
-        continue;
-      pod.is_in_the_way |= takes_room && !has_all(other);
-      if (has_all(&node)) missed_node_.insert(pod.workload);
-      if (zone_has_all && !in_this_zone(other) &&
-          std::ranges::any_of(other->pods, [&](const Pod& each) { return isWorkload(each); }))
-        missed_zone_.insert(pod.workload);
+  if (isWorkload(pod)) {
+    pod.is_in_the_way = isInTheWay(pod, node);
+    if (workloadOf(pod).kind != WorkloadKind::kJob) {
+      for (const char* key : {kHostname, kZone}) judgeSpreading(pod, node, key);
     }
   }
   for (const kubeapi::PodVolume& volume : pod.object->spec.volumes)
@@ -212,8 +276,10 @@ void Witness::onBinding(Pod pod, Node& node) {
 void Witness::onPodChange(const ModelCluster::PodChange& change) {
   if (change.before == nullptr) {
     const Pod pod = podOf(change.after);
-    if (pod.object->spec.node_selector.empty() || workloadOf(pod).kind == WorkloadKind::kJob)
-      return;
+    const kubeapi::PodSpec& spec = pod.object->spec;
+    if (workloadOf(pod).kind == WorkloadKind::kJob) return;
+    if (!spec.volumes.empty() || !spec.node_selector.empty()) tied_[nameOf(pod)] = pod;
+    if (spec.node_selector.empty()) return;
     if (pod.object->meta.owners.empty() && pod.object->spec.volumes.empty())
       forgotten_.insert(pod.workload);
     const auto allowed = allowedNodes(pod, nullptr);
@@ -232,23 +298,40 @@ void Witness::onPodChange(const ModelCluster::PodChange& change) {
 }
 
 void Witness::findDependents() {
-  for (auto& [name, node] : nodes_) {
-    for (const Pod& pod : node.pods) {
-      if (pod.object->spec.volumes.empty() && pod.object->spec.node_selector.empty()) continue;
-      const auto allowed = allowedNodes(pod, volumeNodeOf(pod));
-      if (allowed.size() == 1 && workloadOf(pod).kind != WorkloadKind::kJob)
-        nodes_.at(allowed.front()->object->meta.name).dependents[nameOf(pod)] = pod;
-    }
+  for (auto& [name, node] : nodes_) node.dependents.clear();
+  for (const auto& [name, pod] : tied_) {
+    const auto allowed = allowedNodes(pod, volumeNodeOf(pod));
+    if (allowed.size() == 1) nodes_.at(allowed.front()->object->meta.name).dependents[name] = pod;
   }
 }
 
+// The pods that a scale-down of a StatefulSet removes are not expected to return.
+void Witness::onScaleDown(std::size_t workload, int replicas) {
+  scaled_down_.insert(workload);
+  const WorkloadController& controller = player_.controllers()[workload];
+  if (controller.workload().kind != WorkloadKind::kStatefulSet) return;
+  for (const kubeapi::PodPtr& pod : controller.pods() | std::views::drop(replicas))
+    tied_.erase(pod->meta.name);
+  findDependents();
+}
+
+void Witness::afterStep() {
+  if (std::exchange(drained_, nullptr) != nullptr) findDependents();
+}
+
 void Witness::beforeStep(const Scenario::Step& step) {
-  if (step.replicas > 0) replicas_[step.workload] = step.replicas;
-  if (step.kind == Scenario::Step::Kind::kLoseNode) {
-    nodes_.at(player_.scenario().nodes[step.node].node->meta.name).is_lost = true;
+  using enum Scenario::Step::Kind;
+  if (step.replicas > 0 && std::exchange(replicas_[step.workload], step.replicas) > step.replicas)
+    onScaleDown(step.workload, step.replicas);
+  if (step.kind == kUninstall) uninstalled_.insert(step.workload);
+  if (step.kind == kScale) uninstalled_.erase(step.workload);
+  if (step.kind == kLoseNode || step.kind == kDrain) {
+    Node& node = nodes_.at(player_.scenario().nodes[step.node].node->meta.name);
+    node.is_lost |= step.kind == kLoseNode;
+    if (step.kind == kDrain) drained_ = &node;
     findDependents();
   }
-  if (step.kind != Scenario::Step::Kind::kRestart) return;
+  if (step.kind != kRestart) return;
   for (const auto& [node_name, node] : nodes_) {
     for (const auto& [name, pod] : node.dependents) {
       const WorkloadKind kind = workloadOf(pod).kind;
@@ -257,7 +340,8 @@ void Witness::beforeStep(const Scenario::Step& step) {
       const bool is_uncounted = pod.object->spec.volumes.empty() &&
                                 replicas_.at(pod.workload) > 1 &&
                                 kind != WorkloadKind::kSetPerReplica;
-      if ((kind == WorkloadKind::kOperator || kind == WorkloadKind::kBarePods || is_uncounted) &&
+      if ((kind == WorkloadKind::kOperator || kind == WorkloadKind::kBarePods || is_uncounted ||
+           uninstalled_.contains(pod.workload)) &&
           std::ranges::count(node.pods, name, [&](const Pod& each) { return nameOf(each); }) == 0)
         forgotten_.insert(pod.workload);
     }
@@ -266,11 +350,11 @@ void Witness::beforeStep(const Scenario::Step& step) {
 
 const Exception* Witness::whyPending(const kubeapi::PodPtr& object) const {
   const Pod pod = podOf(object);
-  if (workloadOf(pod).kind == WorkloadKind::kDaemonSet) return &kNewDaemonSet;
   const std::vector<const Node*> allowed = allowedNodes(pod, volumeNodeOf(pod));
   if (allowed.empty()) return &kLostVolume;
   if (std::ranges::any_of(allowed, [&](const Node* node) { return fits(pod, *node); }))
     return nullptr;
+  if (workloadOf(pod).kind == WorkloadKind::kDaemonSet) return &kNewDaemonSet;
   if (!object->spec.affinity.pod_affinity.empty()) return &kPodAffinity;
   if (allowed.size() > 1) return &kAllNodesAreFull;
   Node cleared = *allowed.front();
@@ -283,8 +367,23 @@ const Exception* Witness::whyPending(const kubeapi::PodPtr& object) const {
   return is_forgotten ? &kForgottenSize : nullptr;
 }
 
-const Exception* Witness::whyOnOneNode(std::size_t workload) const {
-  return missed_node_.contains(workload) ? nullptr : &kNoSecondNode;
+const Exception* Witness::whyAllIn(std::size_t workload, const Symbol& key) const {
+  const auto why = joined_all_.find({workload, key});
+  return why == joined_all_.end() ? &kOthersLeft : why->second;
+}
+
+const Exception* Witness::whyMajorityIn(std::size_t workload, const Symbol& key,
+                                        const Symbol& domain) const {
+  const Exception* found = scaled_down_.contains(workload) ? &kOthersLeft : nullptr;
+  for (const kubeapi::PodPtr& pod : player_.controllers()[workload].pods()) {
+    const auto why = joined_half_.find({pod->meta.name, key});
+    if (why == joined_half_.end() || pod->spec.node_name.empty() ||
+        *nodes_.at(pod->spec.node_name).object->meta.labels.find(key) != domain)
+      continue;
+    if (why->second == nullptr) return nullptr;
+    found = why->second;
+  }
+  return found;
 }
 
 }  // namespace stowage::scenarios

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "scenarios/player.h"
@@ -18,23 +19,26 @@ namespace stowage::scenarios {
 struct Exception {
   std::string_view name;
   std::string_view reason;
+  friend auto operator<=>(const Exception&, const Exception&) = default;
 };
+
+// Returns whether the workload's pods may be the members of a quorum.
+bool isPossibleQuorum(const Scenario::Workload& workload);
 
 class Witness {
  public:
   explicit Witness(Player& player);
 
-  // Call this before the player plays the step.
+  // Call these before and after the player plays a step.
   void beforeStep(const Scenario::Step& step);
+  void afterStep();
 
-  // These return the exception that covers the harm, or null if there is none.
+  // These return the exception that covers the harm, or null if there is none. `key` is the label
+  // of nodes or of zones, and `domain` is its value.
   [[nodiscard]] const Exception* whyPending(const kubeapi::PodPtr& pod) const;
-  [[nodiscard]] const Exception* whyOnOneNode(std::size_t workload) const;
-  // Returns whether the workload's latest pod joined the zone of all other replicas, although it
-  // fitted on a non-empty node in another zone.
-  [[nodiscard]] bool missedAZone(std::size_t workload) const {
-    return missed_zone_.contains(workload);
-  }
+  [[nodiscard]] const Exception* whyAllIn(std::size_t workload, const Symbol& key) const;
+  [[nodiscard]] const Exception* whyMajorityIn(std::size_t workload, const Symbol& key,
+                                               const Symbol& domain) const;
 
  private:
   struct Pod {
@@ -53,6 +57,9 @@ class Witness {
     std::map<Symbol, Pod> dependents = {};
     bool is_lost = false;
   };
+  enum class Room : std::uint8_t { kToReturn, kToGrow };
+  // How many of a pod's placed replicas are on a node, or in its zone.
+  enum class Share : std::uint8_t { kLessThanHalf, kHalfOrMore, kAll };
 
   [[nodiscard]] Pod podOf(const kubeapi::PodPtr& object) const;
   [[nodiscard]] const Scenario::Workload& workloadOf(const Pod& pod) const;
@@ -64,10 +71,16 @@ class Witness {
   [[nodiscard]] bool wouldDependOn(const Pod& pod, const Node& node) const;
   [[nodiscard]] bool fits(const Pod& pod, const Node& node) const;
   [[nodiscard]] static bool wouldStarve(const Pod& pod, const Node& node);
-  [[nodiscard]] bool leavesRoom(const Pod& pod, const Node& node) const;
-  [[nodiscard]] std::set<const Node*> nodesOfSiblings(const Pod& pod) const;
+  [[nodiscard]] bool leavesRoom(const Pod& pod, const Node& node, Room room) const;
+  [[nodiscard]] std::vector<const Node*> nodesOfSiblings(const Pod& pod) const;
+  [[nodiscard]] static Share shareOf(const Node& node, const Symbol& key,
+                                     const std::vector<const Node*>& siblings);
+  [[nodiscard]] const Exception* whyNotBelow(Share share, const Pod& pod, const Symbol& key) const;
+  [[nodiscard]] bool isInTheWay(const Pod& pod, const Node& node) const;
+  void judgeSpreading(const Pod& pod, const Node& node, const Symbol& key);
   void onPodChange(const ModelCluster::PodChange& change);
   void onBinding(Pod pod, Node& node);
+  void onScaleDown(std::size_t workload, int replicas);
   void findDependents();
 
   Player& player_;
@@ -75,10 +88,14 @@ class Witness {
   std::map<Symbol, std::size_t> workloads_;  // The key is the value of the label `app`.
   std::map<Symbol, const Node*> volumes_;    // The node for which each claim was provisioned.
   std::map<std::size_t, int> replicas_;      // The last nonzero replica count of each workload.
-  // The workloads whose latest pod was placed on the node or zone of all other replicas, although
-  // it fitted elsewhere.
-  std::set<std::size_t> missed_node_;
-  std::set<std::size_t> missed_zone_;
+  std::set<std::size_t> scaled_down_;
+  std::set<std::size_t> uninstalled_;
+  std::map<Symbol, Pod> tied_;  // The last pod of each name that has a volume or a selector.
+  const Node* drained_ = nullptr;
+  // Why the latest pod of a workload joined all other replicas, and why a member of a quorum joined
+  // at least half of them. The keys include the label of nodes or zones. Null means for no reason.
+  std::map<std::pair<std::size_t, Symbol>, const Exception*> joined_all_;
+  std::map<std::pair<Symbol, Symbol>, const Exception*> joined_half_;
   // The workloads with stopped pods that the scheduler cannot know about.
   std::set<std::size_t> forgotten_;
 };
