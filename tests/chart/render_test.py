@@ -163,10 +163,18 @@ class Render(unittest.TestCase):
 
     def test_values_that_are_left_empty_are_none(self):
         """As in a file in which all entries of one are commented out."""
-        for value in ("commonLabels", "commonAnnotations", "operator.strategy", "scheduler.podLabels", "metrics.serviceMonitor.tlsConfig"):
+        for value in ("commonLabels", "commonAnnotations", "operator.strategy", "scheduler.podLabels", "metrics.serviceMonitor.tlsConfig",
+                      "priorityClassName", "scheduler.config", "metrics.prometheusRule.alerts"):
             with self.subTest(value=value):
                 chart.render(HELM, "--set", f"{value}=null", "--set", "metrics.serviceMonitor.enabled=true",
-                             "--set", "metrics.serviceMonitor.renderMode=alwaysRender")
+                             "--set", "metrics.serviceMonitor.renderMode=alwaysRender", "--set", "scheduler.allNamespaces=true",
+                             "--set", "metrics.prometheusRule.enabled=true,metrics.prometheusRule.renderMode=alwaysRender")
+
+    def test_permissions_that_are_left_empty_follow_the_configuration(self):
+        empty = ",".join(f"scheduler.rbac.{name}=null" for name in ("rebalancing", "startFirst", "hotNodes", "defaultSpreading"))
+        config = "scheduler.config.rebalancing.mode=Enabled,scheduler.config.startFirst.enabled=true,scheduler.config.hotNodes.enabled=true"
+        for flags in ((), ("--set", config)):
+            self.assertEqual(chart.grants(chart.render(HELM, *flags, "--set", empty), ""), chart.grants(chart.render(HELM, *flags), ""))
 
     def test_monitors_follow_their_definitions(self):
         kinds = {"ServiceMonitor", "PodMonitor", "PrometheusRule"}
@@ -267,6 +275,10 @@ class Notes(unittest.TestCase):
         self.assertNotIn("WARNING", self.notes(os.devnull, "--set=scheduler.config.leaderElection.resourceName=stowage-scheduler"))
         rendered = chart.render(HELM, *ROUTING, "--set=scheduler.config.rebalancing.routing.excludedNamespaces={lab}")
         self.assertIn("# WARNING: scheduler.config.rebalancing.routing", str(rendered))
+
+    def test_they_always_ask_for_a_check_of_the_configuration(self):
+        for flags in ((), ("--set=scheduler.allNamespaces=true",), ("--set=scheduler.existingConfigMap=mine",)):
+            self.assertIn("Run kubectl stowage check after each installation and upgrade", self.notes(os.devnull, *flags))
 
     def test_they_are_of_what_is_installed(self):
         first, waiting, groups = '"schedulerName":"stowage-scheduler"', "spec.schedulerName=stowage-scheduler,", "get statefulgroups --all-namespaces"

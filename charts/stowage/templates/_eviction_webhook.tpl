@@ -24,7 +24,7 @@
 {{- $webhook := $scheduler.evictionWebhook -}}
 {{- $port := include "stowage.webhookPort" . | int -}}
 {{- if not (include "stowage.releasesPods" .) -}}
-{{- $remedy := ternary "scheduler.config.startFirst.enabled=true" "scheduler.rbac.startFirst=on" (and (empty $scheduler.existingConfigMap) (eq $scheduler.rbac.startFirst "auto")) -}}
+{{- $remedy := ternary "scheduler.config.startFirst.enabled=true" "scheduler.rbac.startFirst=on" (and (empty $scheduler.existingConfigMap) (eq (default "auto" $scheduler.rbac.startFirst) "auto")) -}}
 {{ fail (printf "scheduler.evictionWebhook needs startFirst and its permissions: set %s" $remedy) }}
 {{- else if not $scheduler.rbac.preemption -}}
 {{ fail "scheduler.evictionWebhook needs scheduler.rbac.preemption=true, which lets the scheduler read PodDisruptionBudgets" }}

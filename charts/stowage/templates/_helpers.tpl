@@ -77,7 +77,7 @@ app.kubernetes.io/component: {{ .program }}
 
 {{/* Returns the schedulerName of the scheduler's first profile. */}}
 {{- define "stowage.schedulerName" -}}
-{{- $profile := first (default (list dict) .Values.scheduler.config.profiles) -}}
+{{- $profile := first (default (list dict) (.Values.scheduler.config).profiles) -}}
 {{- default .Values.scheduler.schedulerName $profile.schedulerName -}}
 {{- end -}}
 
@@ -85,19 +85,19 @@ app.kubernetes.io/component: {{ .program }}
      overwrites a few of the user's fields, such as the name of the Lease, and _ignored_config.tpl warns about
      them. */}}
 {{- define "stowage.schedulerConfig" -}}
-{{- with .Values.scheduler.config.leaderElection -}}
+{{- $config := deepCopy (default dict .Values.scheduler.config) -}}
+{{- with $config.leaderElection -}}
 {{- if and (hasKey . "leaderElect") (not .leaderElect) -}}
 {{ fail "scheduler.config.leaderElection.leaderElect must be true: a rollout runs two replicas for a while, and both would bind pods" }}
 {{- end -}}
 {{- end -}}
-{{- range concat (list (dict "schedulerName" .Values.scheduler.schedulerName)) (default list .Values.scheduler.config.profiles) -}}
+{{- range concat (list (dict "schedulerName" .Values.scheduler.schedulerName)) (default list $config.profiles) -}}
 {{- if has (toString .schedulerName) (include "stowage.defaultSchedulers" $ | fromJsonArray) -}}
 {{ fail (printf "schedulerName %s belongs to kube-scheduler, and two schedulers for the same pods fight over them: give another name" .schedulerName) }}
 {{- end -}}
 {{- end -}}
 {{- $name := dict "schedulerName" .Values.scheduler.schedulerName -}}
 {{- $own := dict "apiVersion" "kubescheduler.config.k8s.io/v1" "kind" "KubeSchedulerConfiguration" "profiles" (list $name) -}}
-{{- $config := deepCopy .Values.scheduler.config -}}
 {{/* If there is only one profile, its schedulerName defaults to scheduler.schedulerName. */}}
 {{- if eq (len (default list $config.profiles)) 1 -}}
 {{- $_ := set $config "profiles" (list (merge (first $config.profiles) $name)) -}}

@@ -2,7 +2,7 @@
      would break the upgrades of existing releases. */}}
 {{- define "stowage.ignoredConfig" -}}
 {{- $scheduler := .Values.scheduler -}}
-{{- $given := $scheduler.config -}}
+{{- $given := default dict $scheduler.config -}}
 {{- if and $scheduler.existingConfigMap $given }}
 WARNING: the scheduler does not read scheduler.config, because scheduler.existingConfigMap replaces it.
 {{- else }}
@@ -28,7 +28,7 @@ WARNING: the nodePrices of a profile in scheduler.config are replaced by schedul
 {{/* A user may copy scheduler.config from another scheduler. This template fails a new installation if that scheduler
      is still running, which it detects from the Lease named in the copied configuration. */}}
 {{- define "stowage.checkFormerScheduler" -}}
-{{- $given := default dict .Values.scheduler.config.leaderElection -}}
+{{- $given := default dict (.Values.scheduler.config).leaderElection -}}
 {{- $used := (include "stowage.schedulerConfig" . | fromYaml).leaderElection -}}
 {{- $name := default "kube-scheduler" $given.resourceName | toString -}}
 {{- /* Skip the Lease named kube-scheduler. The default scheduler is meant to keep running, and it never competes for

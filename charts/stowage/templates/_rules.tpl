@@ -2,7 +2,7 @@
      manifests of the integration tests from them. */}}
 {{- define "stowage.schedulerRules" }}
 {{- $rbac := .root.Values.scheduler.rbac }}
-{{- $config := ternary .root.Values.scheduler.config dict (empty .root.Values.scheduler.existingConfigMap) }}
+{{- $config := ternary (default dict .root.Values.scheduler.config) dict (empty .root.Values.scheduler.existingConfigMap) }}
 {{- $mode := include "stowage.rebalancerRights" .root }}
 - apiGroups: [""]
   resources: [pods]
@@ -96,7 +96,7 @@
   resources: [nodeclaims]
   verbs: [list, watch]
 {{- end }}
-{{- if get (dict "on" true "auto" ($config.hotNodes).enabled) $rbac.hotNodes }}
+{{- if get (dict "on" true "auto" ($config.hotNodes).enabled) (default "auto" $rbac.hotNodes) }}
 # The scheduler reads the nodes' usage to avoid overloaded nodes (hotNodes).
 - apiGroups: [metrics.k8s.io]
   resources: [nodes]
@@ -164,19 +164,19 @@
      scheduler. */}}
 {{- define "stowage.rebalancerRights" -}}
 {{- $scheduler := .Values.scheduler -}}
-{{- $config := ternary $scheduler.config dict (empty $scheduler.existingConfigMap) -}}
-{{- get (dict "on" "Enabled" "auto" ($config.rebalancing).mode) $scheduler.rbac.rebalancing | toString -}}
+{{- $config := ternary (default dict $scheduler.config) dict (empty $scheduler.existingConfigMap) -}}
+{{- get (dict "on" "Enabled" "auto" ($config.rebalancing).mode) (default "auto" $scheduler.rbac.rebalancing) | toString -}}
 {{- end -}}
 
 {{/* Returns "yes" if the scheduler gets the permissions for startFirst. They are granted even if startFirst.enabled is
      false, so that the scheduler can still return released pods to their ReplicaSets. */}}
 {{- define "stowage.releasesPods" -}}
 {{- $scheduler := .Values.scheduler -}}
-{{- $config := ternary $scheduler.config dict (empty $scheduler.existingConfigMap) -}}
+{{- $config := ternary (default dict $scheduler.config) dict (empty $scheduler.existingConfigMap) -}}
 {{- if and ($config.startFirst).enabled (not $scheduler.rbac.preemption) -}}
 {{ fail "scheduler.config.startFirst needs scheduler.rbac.preemption=true, which lets the scheduler read PodDisruptionBudgets" }}
 {{- end -}}
-{{- if get (dict "on" true "auto" (kindIs "map" $config.startFirst)) $scheduler.rbac.startFirst -}}yes{{- end -}}
+{{- if get (dict "on" true "auto" (kindIs "map" $config.startFirst)) (default "auto" $scheduler.rbac.startFirst) -}}yes{{- end -}}
 {{- end -}}
 
 {{- define "stowage.historyRules" }}

@@ -54,7 +54,7 @@ spec:
 {{- end }}
 {{- $rule := .Values.metrics.prometheusRule }}
 {{- if and $rule.enabled (include "stowage.renders" (dict "root" . "mode" $rule.renderMode "api" (printf "%s/PrometheusRule" $api))) }}
-{{- $changes := deepCopy $rule.alerts }}
+{{- $changes := deepCopy (default dict $rule.alerts) }}
 {{- range $path, $_ := .Files.Glob "files/rules/*.yaml" }}
 {{- $of := base $path | trimSuffix ".yaml" }}
 {{/* Process every file, even for a program that is not installed, so that the check below rejects only unknown alert
