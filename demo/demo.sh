@@ -249,7 +249,7 @@ k create -f "$root/demo/group.yaml" >/dev/null
 wait_for 120 "StatefulGroup shop/db to become Ready" group_is_ready
 stowage status db -n shop
 
-say "Updating its image in place, one member of a shard at a time, so that each shard keeps its quorum"
+say "Updating its image, one member of a shard at a time, so that each shard keeps its quorum"
 echo '  A number is an available member at that revision, a dot is an unavailable member.'
 timeline "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig" patch sfg db -n shop --type=json \
   -p '[{"op":"replace","path":"/spec/template/spec/containers/0/image","value":"example.test/db:2"}]'

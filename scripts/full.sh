@@ -137,6 +137,7 @@ restores() {
   for test in etcd valkey postgresql zookeeper; do
     step "restores-$test" env STOWAGE_RECIPES="$test" "tests/integration/recipes/${test}_test.py" "$BUILD"
   done
+  step restores-upgrade tests/integration/operator/upgrade_test.py "$BUILD"
   step restores-valkey-reverts tests/integration/recipes/valkey_reverts_test.py "$BUILD"
   step restores-postgresql-dumps tests/integration/recipes/postgresql_dump_test.py
 }

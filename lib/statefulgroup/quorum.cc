@@ -29,6 +29,10 @@ int budgetFor(const Spec& spec, int voters, int pods) {
   return pods - (voters - floorOf(spec, voters));
 }
 
+int podsOf(const Spec& spec, const ShardSize& seen) {
+  return std::max({spec.replicas, seen.members, seen.pods});
+}
+
 bool wantsBudget(const Spec& spec, int seen) {
   if (spec.disruption.budget == BudgetType::kNone) return false;
   const int voters = std::max(wantedVoters(spec), seen);
@@ -68,9 +72,18 @@ int floorOf(const Spec& spec, int voters) {
   return std::min(std::max(floor, spec.consensus.min_healthy.value_or(0)), voters);
 }
 
-std::optional<int> minAvailable(const Spec& spec, const ShardSize& seen) {
+bool sparesNoVoter(const Spec& spec) {
+  return floorOf(spec, wantedVoters(spec)) >= wantedVoters(spec);
+}
+
+bool disruptsOneAtATime(const Spec& spec) {
+  return spec.consensus.type != ConsensusType::kQuorum ||
+         spec.disruption.budget != BudgetType::kMinAvailable;
+}
+
+std::optional<int> podsForFloor(const Spec& spec, const ShardSize& seen) {
   if (!wantsBudget(spec, seen.voters)) return std::nullopt;
-  const int pods = std::max({spec.replicas, seen.members, seen.pods});
+  const int pods = podsOf(spec, seen);
   const int wanted = wantedVoters(spec);
   // A stale or wrong member list may name more voters than there are members.
   const int there = seen.voters > 0 ? std::min(seen.voters, pods) : wanted;
@@ -79,6 +92,12 @@ std::optional<int> minAvailable(const Spec& spec, const ShardSize& seen) {
   for (int voters = std::min(wanted, there); voters <= most; ++voters)
     needed = std::max(needed, budgetFor(spec, voters, pods));
   return needed;
+}
+
+std::optional<int> minAvailable(const Spec& spec, const ShardSize& seen) {
+  const auto needed = podsForFloor(spec, seen);
+  if (!needed || !disruptsOneAtATime(spec)) return needed;
+  return std::max(*needed, podsOf(spec, seen) - 1);
 }
 
 }  // namespace stowage::statefulgroup

@@ -21,6 +21,7 @@ metadata: {name: db, namespace: default}
 spec:
   shards: 1
   replicas: 3
+  updateStrategy: {rollingUpdate: {podUpdatePolicy: InPlaceIfPossible}}
   topology:
     # There is one node.
     failureDomains: [{topologyKey: kubernetes.io/hostname, maxPerDomain: 3, quorumSafe: "Off"}]

@@ -36,7 +36,8 @@ std::string modeRefusal(const kubeapi::StatefulGroup& group) {
 }
 
 std::string memberRefusal(const ShardView& shard, const Member& member,
-                          const kubeapi::group::Spec& spec) {
+                          const kubeapi::StatefulGroup& group) {
+  const kubeapi::group::Spec& spec = group.spec;
   if (member.phase == MemberPhase::kTerminating) return "it is terminating already";
   if (!member.wanted) return "the operator is removing it";
   if (member.operation)
@@ -47,11 +48,17 @@ std::string memberRefusal(const ShardView& shard, const Member& member,
                        member.agent.role.term);
   const int without = statefulgroup::availableWithout(shard, member);
   const int min_available = statefulgroup::minAvailableVoters(shard, spec);
-  if (without >= min_available) return {};
+  if (without >= min_available) {
+    const Member* other = statefulgroup::voterToWaitFor(shard, member, spec);
+    if (other == nullptr) return {};
+    return fmt::format("shard {} cannot spare it: {} must be available and in sync first",
+                       shard.index, statefulgroup::Names(group).pod(other->replica));
+  }
   std::string why =
       fmt::format("shard {} cannot spare it: {} voters must stay available, and only {} would",
                   shard.index, min_available, without);
-  if (spec.replicas == 1) why += "; disruption.singleReplica Allow accepts the downtime";
+  if (statefulgroup::votersFor(shard, spec) == 1)
+    why += "; disruption.singleReplica Allow accepts the downtime";
   return why;
 }
 
@@ -69,7 +76,7 @@ Replacement judgeReplacement(const statefulgroup::Observed& observed, const kube
   for (const ShardView& shard : view.shards) {
     for (const Member& member : shard.members) {
       if (!member.hasPod() || !(member.pod->meta.uid == pod.meta.uid)) continue;
-      result.refusal = memberRefusal(shard, member, group.spec);
+      result.refusal = memberRefusal(shard, member, group);
       const bool leads =
           std::any_of(group.spec.roles.begin(), group.spec.roles.end(), [&](const auto& role) {
             return !role.name.empty() && role.name == member.agent.role.role &&

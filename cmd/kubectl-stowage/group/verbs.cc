@@ -180,8 +180,7 @@ base::Result<std::string> Verbs::restart(const std::string& name) {
     text += "Note: the group is paused; nothing happens until you resume it\n";
   if (updates.type == UpdateType::kOnDelete)
     text += "Note: updateStrategy is OnDelete: a pod changes only after you delete it\n";
-  if (statefulgroup::floorOf(group.spec, statefulgroup::wantedVoters(group.spec)) >=
-      statefulgroup::wantedVoters(group.spec))
+  if (statefulgroup::sparesNoVoter(group.spec))
     text +=
         "Note: the shards cannot spare a member: see disruption.singleReplica, whose value Allow "
         "accepts downtime\n";

@@ -86,7 +86,7 @@ struct RollingUpdate {
   std::int32_t shard_partition = 0;
   IntOrString max_unavailable_shards{1, {}};
   UpdateOrder order = UpdateOrder::kRoleThenOrdinal;
-  PodUpdatePolicy pod_update_policy = PodUpdatePolicy::kInPlaceIfPossible;
+  PodUpdatePolicy pod_update_policy = PodUpdatePolicy::kRecreate;
   std::int32_t progress_deadline_seconds = 600;
   RolloutFailure on_failure = RolloutFailure::kHalt;
 };

@@ -76,8 +76,8 @@ spec:
                 (has(self.consensus.voters) ? self.consensus.voters : self.replicas) % 2 == 1
               message: >-
                 an even number of voters tolerates no more failures than one voter less; choose an odd number, or set
-                consensus.type to PrimaryReplica if the members do not vote (one disruption at a time). Setting
-                consensus.memberParity to Any protects only a majority, so a drain may evict 2 of 6 members at once
+                consensus.type to PrimaryReplica if the members do not vote. consensus.memberParity Any accepts the
+                even number
               fieldPath: .replicas
             - rule: self.shards >= oldSelf.shards || self.shardScaleInPolicy == 'Allow'
               message: fewer shards would give up their data; set shardScaleInPolicy to Allow to do so, and agent.removeShard to move the data first
@@ -348,12 +348,13 @@ spec:
                     default: Quorum
                     description: >-
                       Quorum: a majority of the voters must be available. PrimaryReplica: with two or more members, one
-                      may be unavailable. None: the members are independent, and all but one must be available.
+                      may be unavailable. None: the members are independent, and all but one must be available. By
+                      default, every type allows only one voluntary disruption at a time (see disruption.budget).
                   memberParity:
                     type: string
                     enum: [Odd, Any]
                     default: Odd
-                    description: Whether the number of voters must be odd (type Quorum). With Any, the budget still protects only a majority.
+                    description: Whether the number of voters must be odd (type Quorum).
                   minHealthy:
                     type: integer
                     format: int32
@@ -545,11 +546,13 @@ spec:
                       podUpdatePolicy:
                         type: string
                         enum: [Recreate, InPlaceIfPossible, InPlaceOnly]
-                        default: InPlaceIfPossible
+                        default: Recreate
                         description: >-
-                          InPlaceIfPossible: the operator changes images, labels, annotations, added tolerations and
-                          compute resources in the running pod. InPlaceOnly: it never creates a new pod for an update.
-                          Recreate: every update creates a new pod.
+                          Recreate: an update creates new pods, as in a StatefulSet; changed hook commands arrive without
+                          a restart. InPlaceIfPossible: the operator changes images, labels, annotations, added
+                          tolerations and compute resources in the running pod. The pod stays in its Services while its
+                          containers restart, and a changed checksum annotation or memory limit restarts nothing.
+                          InPlaceOnly: the operator also never creates a new pod for an update.
                       progressDeadlineSeconds:
                         type: integer
                         format: int32
@@ -1003,8 +1006,10 @@ spec:
                     enum: [Quorum, MinAvailable, None]
                     default: Quorum
                     description: >-
-                      Quorum: consensus determines how many members must stay available. MinAvailable: minAvailable
-                      does. None: there is no PodDisruptionBudget; only possible with one shard.
+                      Quorum: one member at a time may be disrupted, if the others are enough for the consensus type.
+                      MinAvailable: minAvailable members must stay available; with consensus type Quorum, that can
+                      allow several disruptions at once. None: there is no PodDisruptionBudget; only possible with one
+                      shard.
                   minAvailable:
                     type: integer
                     format: int32
@@ -1017,7 +1022,9 @@ spec:
                     type: string
                     enum: [IfHealthyBudget, AlwaysAllow]
                     default: IfHealthyBudget
-                    description: When pods that are not ready may be evicted (as in PodDisruptionBudget).
+                    description: >-
+                      When pods that are not ready may be evicted. IfHealthyBudget: while the shard has the members that
+                      its consensus type needs. AlwaysAllow: at any time.
                   singleReplica:
                     type: string
                     enum: [Block, Allow]

@@ -33,16 +33,19 @@ bool returnsBehind(const Member& member, const Spec& spec) {
          (spec.membership.mode != kubeapi::group::HookMode::kNone && joins);
 }
 
-// Returns minAvailable for the shard's size, plus `reserved`, plus one for each of the `behind`
-// pods that the disruption controller wrongly counts as healthy.
-std::optional<int> budgetWith(const Spec& spec, const ShardView& shard, int behind, int reserved) {
+using NeededPods = std::optional<int> (*)(const Spec&, const ShardSize&);
+
+// Returns `needed` for the shard's size, plus `reserved`, plus one for each of the `behind` pods
+// that the disruption controller wrongly counts as healthy.
+std::optional<int> budgetWith(NeededPods needed, const Spec& spec, const ShardView& shard,
+                              int behind, int reserved) {
   ShardSize size = shard.size();
-  const auto steady = minAvailable(spec, size);
+  const auto steady = needed(spec, size);
   if (!steady) return std::nullopt;
   if (behind == 0) return *steady + reserved;
   // `steady` may already account for members that have not joined.
   size.voters = shard.knownVoters();
-  const int raised = minAvailable(spec, size).value_or(0) + behind + reserved;
+  const int raised = needed(spec, size).value_or(0) + behind + reserved;
   return std::max(*steady + reserved, std::min(raised, std::max(size.members, size.pods)));
 }
 
@@ -74,7 +77,7 @@ void setWanted(const Spec& spec, const ShardView& shard, ObservedBudget& budget)
     behind += isReady(member) && member.agent.behind ? 1 : 0;
     returning += returnsBehind(member, spec) ? 1 : 0;
   }
-  budget.wanted = budgetWith(spec, shard, behind, restarts);
+  budget.wanted = budgetWith(minAvailable, spec, shard, behind, restarts);
   if (!budget.wanted) return;
   if (spec.run_policy == RunPolicy::kHibernated) {
     // Keep the budget until the last pod is gone, because the user may wake the group before then.
@@ -86,12 +89,13 @@ void setWanted(const Spec& spec, const ShardView& shard, ObservedBudget& budget)
     return;
   }
   // A drain could evict the next member between the moment at which a pod gets ready and the
-  // operator's reaction. So the budget rises beforehand, if it allows no eviction anyway. Pods that
-  // are not ready stay as evictable as they were (docs/decisions/0029-budgets-and-catching-up.md).
-  const int now = *budget.wanted;
-  if (healthy > now) return;
-  budget.wanted = budgetWith(spec, shard, behind + returning, restarts);
-  if (*budget.wanted > now && healthy == now) budget.policy = UnhealthyEviction::kAlwaysAllow;
+  // operator's reaction. So the budget rises beforehand, if it allows no eviction anyway
+  // (docs/decisions/0029-budgets-and-catching-up.md).
+  if (healthy > *budget.wanted) return;
+  budget.wanted = budgetWith(minAvailable, spec, shard, behind + returning, restarts);
+  // While the shard has its floor, an unmet budget must not keep broken pods on a drained node.
+  if (healthy < budget.wanted && healthy >= budgetWith(podsForFloor, spec, shard, behind, restarts))
+    budget.policy = UnhealthyEviction::kAlwaysAllow;
 }
 
 bool selectsSome(const PodDisruptionBudget& budget, const std::vector<ShardView>& shards) {
@@ -108,7 +112,7 @@ std::optional<int> budgetForEvictions(const Spec& spec, const ShardView& shard) 
   const auto behind =
       std::count_if(shard.members.begin(), shard.members.end(),
                     [](const Member& one) { return isReady(one) && one.agent.behind; });
-  return budgetWith(spec, shard, static_cast<int>(behind), 0);
+  return budgetWith(minAvailable, spec, shard, static_cast<int>(behind), 0);
 }
 
 bool ObservedBudget::isUpToDate() const {

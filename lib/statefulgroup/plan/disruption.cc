@@ -73,9 +73,18 @@ int minAvailableVoters(const ShardView& shard, const Spec& spec) {
   return floorOf(spec, votersFor(shard, spec));
 }
 
+const Member* voterToWaitFor(const ShardView& shard, const Member& member, const Spec& spec) {
+  if (!member.inSync() || !disruptsOneAtATime(spec)) return nullptr;
+  const auto found = std::ranges::find_if(shard.members, [&](const Member& other) {
+    return other.wanted && other.voter && !other.inSync() && !hasBegunToLeave(other, spec);
+  });
+  return found == shard.members.end() ? nullptr : &*found;
+}
+
 // A leaving member may be gone in a moment, or may stay for a long time. The shard must keep its
 // floor in both cases.
 bool maySpare(const ShardView& shard, const Member& member, const Spec& spec) {
+  if (voterToWaitFor(shard, member, spec) != nullptr) return false;
   const int leaving = static_cast<int>(
       std::count_if(shard.members.begin(), shard.members.end(), [&](const Member& other) {
         return !(other.replica == member.replica) && other.voter && countsFor(member, other) &&

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/revision.h"
@@ -45,6 +46,17 @@ std::string roleErrorOf(const Member& member) {
   const bool starts =
       member.phase == MemberPhase::kPending || member.phase == MemberPhase::kStarting;
   return starts && !member.agent.role.unreachable ? member.agent.role.error : std::string();
+}
+
+std::string phaseText(const Member& member) {
+  constexpr std::size_t kMaxMessage = 512;  // Advice follows in a text of limited length.
+  const kubeapi::Condition* scheduled =
+      member.hasPod() && hasNoNode(member)
+          ? kubeapi::findCondition(member.pod->conditions, "PodScheduled")
+          : nullptr;
+  if (scheduled == nullptr || scheduled->message.empty()) return std::string(text(member.phase));
+  return fmt::format("{}: {}", text(member.phase),
+                     base::utf8Prefix(scheduled->message, kMaxMessage));
 }
 
 bool hasAgentSidecar(const kubeapi::MemberPod& pod) {

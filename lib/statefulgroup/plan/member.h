@@ -200,6 +200,9 @@ std::string runOf(const kubeapi::MemberPod& pod);
 bool hasFallenBehind(const kubeapi::MemberPod& pod);
 // Returns why the role hook of an unready member fails, in the agent's own words, or nothing.
 std::string roleErrorOf(const Member& member);
+// Returns the member's phase. For a pod that finds no node, it adds the scheduler's message.
+std::string phaseText(const Member& member);
+
 // Returns whether the pod has the sidecar that answers the hooks of spec.agent.
 bool hasAgentSidecar(const kubeapi::MemberPod& pod);
 // Returns whether an agent has really answered `join`. If spec.agent has only `leave`, members

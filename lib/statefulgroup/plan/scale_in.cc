@@ -43,11 +43,9 @@ const Member* nextToLeave(const PlanDraft& draft) {
 // case agents are added later. The claims of a removed shard are not marked, because the shard may
 // return with its data.
 void quarantine(PlanDraft& draft, const Member& member, const Operation& operation) {
-  const bool by_peers = asksPeers(draft.spec);
-  const bool kept = draft.spec.claim_retention.when_scaled == Retention::kRetain;
-  if (!draft.shard.wanted || !(by_peers || kept)) return;
-  const std::string mark =
-      by_peers ? std::string(kLeavingMark) + operation.id : draft.context.group.meta.uid.str();
+  if (!draft.shard.wanted) return;
+  const std::string mark = asksPeers(draft.spec) ? std::string(kLeavingMark) + operation.id
+                                                 : draft.context.group.meta.uid.str();
   for (const ObservedClaim& claim : member.claims) {
     if (claim.claim && !claim.quarantined() && !claim.terminating())
       draft.act(QuarantineClaim{member.replica, claim.claim, mark}, "its member leaves",

@@ -41,7 +41,14 @@ InPlace updateMethodOf(const Member& member) {
 // Returns why the shard cannot spare the member temporarily, or an empty string.
 std::string spareObstacle(const PlanDraft& draft, const Member& member) {
   if (maySpare(draft.shard, member, draft.spec)) return {};
-  return fmt::format("{} cannot be spared: {} voters must stay available", draft.podOf(member),
+  const std::string prefix = draft.podOf(member) + " cannot be spared: ";
+  if (const Member* other = voterToWaitFor(draft.shard, member, draft.spec))
+    return prefix + draft.podOf(*other) + " must be available and in sync first";
+  if (member.voter && votersFor(draft.shard, draft.spec) == 1)
+    return fmt::format(
+        "{}it is the only voter; to accept the downtime, set disruption.singleReplica: Allow{}",
+        prefix, draft.spec.consensus.min_healthy ? " and remove consensus.minHealthy" : "");
+  return fmt::format("{}{} voters must stay available", prefix,
                      minAvailableVoters(draft.shard, draft.spec));
 }
 

@@ -25,7 +25,7 @@ std::string describe(const Member& member) {
       return fmt::format("{}: container {} waits ({})", text(member.phase), container.name.view(),
                          container.waiting_reason);
   }
-  return std::string(text(member.phase));
+  return phaseText(member);
 }
 
 // Role hooks fail during every start, so their advice is shown only when a member stays unready.

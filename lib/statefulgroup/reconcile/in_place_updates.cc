@@ -7,6 +7,8 @@
 
 #include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/group_plan.h"
+#include "statefulgroup/plan/rollout.h"
+#include "statefulgroup/quorum.h"
 #include "statefulgroup/reconcile/dry_run.h"
 #include "statefulgroup/reconcile/member_inputs.h"
 #include "statefulgroup/render/in_place_admission.h"
@@ -69,6 +71,18 @@ std::string admissionObstacle(const AdmissionVerdict& verdict, const Member& mem
   return same ? "" : "admission gives new pods other containers";
 }
 
+bool policyAllows(const Observed& observed, const Member& member, const InPlaceChange& change) {
+  const kubeapi::group::Spec& spec = observed.group->spec;
+  // Nothing differs but the commands of hooks, or the name of the revision.
+  if (!change.changesTemplate()) return true;
+  if (const auto& stored = spec.update_strategy.rolling_update)
+    return stored->pod_update_policy != kubeapi::group::PodUpdatePolicy::kRecreate;
+  // Without a stored policy, a rollout ends as it began. A voter that can never be spared would
+  // wait forever for a new pod.
+  return beganInPlace(observed, member.revisions.target.view()) ||
+         (member.voter && sparesNoVoter(spec) && !change.restarts_containers);
+}
+
 }  // namespace
 
 std::optional<AdmissionVerdict> InPlaceUpdates::tryPods(const PodInputs& from, const Revision& to) {
@@ -115,7 +129,6 @@ bool InPlaceUpdates::isAdmittedEqually(const Member& member, const PodInputs& fr
 InPlace InPlaceUpdates::updateMethodOf(const Member& member) {
   const kubeapi::group::Spec& spec = context_.group.spec;
   if (!member.outdated() || spec.update_strategy.type == kubeapi::group::UpdateType::kOnDelete ||
-      rollingUpdateOf(spec).pod_update_policy == kubeapi::group::PodUpdatePolicy::kRecreate ||
       context_.ports.refused_updates.has(member.pod->meta.uid, member.revisions.target))
     return InPlace::kNo;
   const Revision* present = history_.find(member.revisions.pod.view());
@@ -124,9 +137,8 @@ InPlace InPlaceUpdates::updateMethodOf(const Member& member) {
   const PodInputs from =
       inputsOf(context_.observed, context_.names, *present, member.replica, slotOf(*member.pod));
   const InPlaceChange change = inPlaceChange(from, *to);
-  if (!change.possible()) return InPlace::kNo;
-  const bool concerns_admission =
-      change.users_metadata || change.images || change.tolerations || change.resources;
+  if (!change.possible() || !policyAllows(context_.observed, member, change)) return InPlace::kNo;
+  const bool concerns_admission = change.changesTemplate();
   if (concerns_admission && modeOf(context_.group) == GroupMode::kRunning &&
       !isAdmittedEqually(member, from, *to, change))
     return InPlace::kNo;

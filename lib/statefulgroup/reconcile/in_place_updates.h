@@ -1,6 +1,6 @@
-// InPlaceUpdates decides whether an outdated pod can be updated in place. The API server must allow
-// the change, and the result must equal a new pod after admission. It belongs to one reconcile, and
-// is not thread safe.
+// InPlaceUpdates decides whether an outdated pod can be updated in place. The group's policy and
+// the API server must allow the change, and the result must equal a new pod after admission. It
+// belongs to one reconcile, and is not thread safe.
 #pragma once
 
 #include <optional>

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "base/text.h"
+#include "statefulgroup/labels.h"
+#include "statefulgroup/plan/rollout.h"
 #include "statefulgroup/reconcile/dry_run.h"
 #include "statefulgroup/reconcile/live_objects.h"
 #include "statefulgroup/reconcile/member_inputs.h"
@@ -23,6 +25,14 @@ constexpr int kMaxCollisions = 10;
 bool isUnpatchable(const Answer& answer) {
   return answer.code == base::Code::kInvalidArgument &&
          answer.message.find("field is immutable") != std::string::npos;
+}
+
+bool beginsWithNewPods(const kubeapi::group::Spec& spec) {
+  return rollingUpdateOf(spec).pod_update_policy == kubeapi::group::PodUpdatePolicy::kRecreate;
+}
+
+std::string render(const kubeapi::StatefulGroup& group, const Revision& revision) {
+  return renderRevision(group, revision, beginsWithNewPods(group.spec)).json;
 }
 
 }  // namespace
@@ -67,6 +77,7 @@ std::optional<ReconcileResult> RevisionControl::sync() {
         keepTargets();
         targets_.update = choice.revision->name();
         template_check_.state = TemplateCheck::State::kValid;
+        markPendingRevision(*choice.revision);
         return std::nullopt;
       case RevisionChoice::Kind::kBump:
         return renumber(*choice.revision);
@@ -113,10 +124,24 @@ ReconcileResult RevisionControl::renumber(const Revision& revision) {
   const std::string& name = revision.name();
   Answer answer = context_.writes.patch(
       Resource::kRevisions, name, {},
-      revisionNumberPatch(revision.number(), preconditionsOfRevision(name), context_.now));
+      revisionNumberPatch(revision.number(), preconditionsOfRevision(name), context_.now,
+                          beginsWithNewPods(context_.group.spec)));
   if (isUnpatchable(answer)) answer = recreate(revision);
   if (!answer.ok()) result_.fail(answer, "renumbering revision " + name);
   return result_.requeueSoon();
+}
+
+// With strategy OnDelete nothing is updated in place, so a later switch to RollingUpdate must not
+// look like a rollout that began in place.
+void RevisionControl::markPendingRevision(const Revision& revision) {
+  const std::string& name = revision.name();
+  if (context_.group.spec.update_strategy.type != kubeapi::group::UpdateType::kOnDelete ||
+      targets_.current.view() == name || !beganInPlace(context_.observed, name))
+    return;
+  const Answer answer =
+      context_.writes.patch(Resource::kRevisions, name, preconditionsOfRevision(name),
+                            annotationPatch(kNewPodsAnnotation, std::to_string(revision.number())));
+  if (!answer.ok() && !isUnpatchable(answer)) result_.fail(answer, "annotating revision " + name);
 }
 
 // Keeps the revision's name, so that its pods are not restarted.
@@ -125,8 +150,7 @@ Answer RevisionControl::recreate(const Revision& revision) {
   Answer removed =
       context_.writes.remove(Resource::kRevisions, name, preconditionsOfRevision(name));
   if (!removed.ok()) return removed;
-  return context_.writes.create(Resource::kRevisions, name,
-                                renderRevision(context_.group, revision).json);
+  return context_.writes.create(Resource::kRevisions, name, render(context_.group, revision));
 }
 
 // If this returns nullopt without setting `held_`, another revision has the name.
@@ -142,8 +166,8 @@ std::optional<ReconcileResult> RevisionControl::create(const RevisionChoice& cho
     return std::nullopt;
   }
   const std::string& name = choice.revision->name();
-  const Answer answer = context_.writes.create(
-      Resource::kRevisions, name, renderRevision(context_.group, *choice.revision).json);
+  const Answer answer =
+      context_.writes.create(Resource::kRevisions, name, render(context_.group, *choice.revision));
   if (answer.code == base::Code::kAlreadyExists) return std::nullopt;
   if (!answer.ok()) {
     holdAfterFailure("creating revision " + name + ": " + answer.message);

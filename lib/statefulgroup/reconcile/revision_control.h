@@ -43,6 +43,7 @@ class RevisionControl {
   std::optional<controlloop::ReconcileResult> adoptOrphans();
   std::optional<controlloop::ReconcileResult> create(const RevisionChoice& choice);
   controlloop::ReconcileResult renumber(const Revision& revision);
+  void markPendingRevision(const Revision& revision);
   Answer recreate(const Revision& revision);
   void keepTargets();
   void hold(const std::string& why);

@@ -50,6 +50,19 @@ bool hasDeviceClaims(const Json& container) {
   return resources != nullptr && memberOf(*resources, "claims") != nullptr;
 }
 
+// Charts restart their pods with annotations such as checksum/config, or with a SHA-256 as value.
+bool isChecksum(const std::string& key, std::string_view value) {
+  const std::string name = base::lowerCase(key);
+  return name.find("checksum") != std::string::npos || name.ends_with("hash") ||
+         (value.size() == 64 && value.find_first_not_of("0123456789abcdef") == std::string::npos);
+}
+
+bool amountDiffers(const Amounts& a, const Amounts& b, const std::string& name) {
+  const auto x = a.find(name);
+  const auto y = b.find(name);
+  return (x == a.end()) != (y == b.end()) || (x != a.end() && x->second != y->second);
+}
+
 // Compares the renderings of one pod at two revisions.
 class Comparison {
  public:
@@ -85,7 +98,10 @@ class Comparison {
     for (const std::string& key : keysOf(&before, &after)) {
       if (sameMember(before, after, key)) continue;
       change_.metadata |= key != kRevisionLabel;
-      change_.users_metadata |= key != kRevisionLabel && !key.starts_with(kReservedPrefix);
+      const bool of_user = key != kRevisionLabel && !key.starts_with(kReservedPrefix);
+      change_.users_metadata |= of_user;
+      if (of_user && std::string_view(kind) == "annotations" && isChecksum(key, textOf(after, key)))
+        change_.checksum = key;
       checkVariables("fieldRef", "fieldPath", fmt::format("metadata.{}['{}']", kind, key));
     }
   }
@@ -153,7 +169,10 @@ class Comparison {
       return false;
     }
     change_.resources = true;
-    change_.restarts_containers |= restartsForResize(after, *from, *to);
+    const bool restarts =
+        restartsForResize(after, *from, *to) || !sameMember(before, after, "image");
+    change_.restarts_containers |= restarts;
+    change_.memory_limit |= !restarts && amountDiffers(from->limits, to->limits, "memory");
     return true;
   }
 
@@ -163,13 +182,9 @@ class Comparison {
     if (policies == nullptr || !policies->is_array()) return false;
     return std::any_of(policies->begin(), policies->end(), [&](const Json& policy) {
       const std::string name = textOf(policy, "resourceName");
-      const auto changed = [&](const Amounts& a, const Amounts& b) {
-        const auto x = a.find(name);
-        const auto y = b.find(name);
-        return (x == a.end()) != (y == b.end()) || (x != a.end() && x->second != y->second);
-      };
       return textOf(policy, "restartPolicy") == "RestartContainer" &&
-             (changed(from.requests, to.requests) || changed(from.limits, to.limits));
+             (amountDiffers(from.requests, to.requests, name) ||
+              amountDiffers(from.limits, to.limits, name));
     });
   }
 

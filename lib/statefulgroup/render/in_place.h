@@ -27,11 +27,19 @@ struct InPlaceChange {
   bool resources = false;  // through pods/resize, which a node may defer or refuse
   // The change restarts containers, and the member is unavailable meanwhile.
   bool restarts_containers = false;
+  // A container that keeps running gets another memory limit.
+  bool memory_limit = false;
+  // The key of a changed annotation that looks like the checksum of a configuration, if any.
+  std::string checksum;
   // The first field for which the pod has to be recreated ("spec.containers[main].command"). Empty:
   // everything can be changed in place.
   std::string recreate_field;
 
   [[nodiscard]] bool possible() const { return recreate_field.empty(); }
+  // Returns whether more changes than the operator's own labels and annotations.
+  [[nodiscard]] bool changesTemplate() const {
+    return users_metadata || images || tolerations || resources;
+  }
 };
 
 // `from.revision` is the pod's current revision.

@@ -79,7 +79,7 @@ class Judge {
 
   void judgeMember(const Member& member, bool at_floor) {
     const std::string what =
-        fmt::format("{} is {}", Names(group_).pod(member.replica), text(member.phase));
+        fmt::format("{} is {}", Names(group_).pod(member.replica), phaseText(member));
     unavailable_.add(what);
     const bool on_lost_node = member.hasPod() && member.node.state != ObservedNode::State::kReady;
     const bool lost_volume = std::any_of(member.claims.begin(), member.claims.end(), isLost);

@@ -35,7 +35,10 @@ class EtcdGroupIt : public EtcdGroupWorld {
     const auto before = uids(kGroup);
     const char* path = "/spec/template/spec/containers/0/image";
     const std::string image = getGroup(kGroup)[Json::json_pointer(path)];
-    patchGroup(Json::array({{{"op", "replace"}, {"path", path}, {"value", image + "-next"}}}));
+    const Json in_place = {{"podUpdatePolicy", "InPlaceIfPossible"}};
+    patchGroup(Json::array(
+        {{{"op", "add"}, {"path", "/spec/updateStrategy/rollingUpdate"}, {"value", in_place}},
+         {{"op", "replace"}, {"path", path}, {"value", image + "-next"}}}));
     awaitAll(shards_);
     EXPECT_EQ(uids(kGroup), before);
     for (const auto& [name, pod] : pods(kGroup))

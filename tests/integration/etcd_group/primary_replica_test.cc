@@ -170,6 +170,11 @@ TEST_F(PrimaryReplicaIt, NoAcceptedLineIsLost) {
   phase("at rest", 5s);
 
   const auto before = uids("log");
+  const char* in_place =
+      R"({"spec":{"updateStrategy":{"rollingUpdate":{"podUpdatePolicy":"InPlaceIfPossible"}}}})";
+  ASSERT_EQ(cluster_.kubectl({"patch", "sfg", "log", "-n", ns_, "--type=merge", "-p", in_place})
+                .exit_code,
+            0);
   const std::string image = "containers/0/image";
   change(image.c_str(), "docker.io/library/python:3.13-slim-next");
   rest();

@@ -47,12 +47,32 @@ class RaisedFloorIt : public OperatorWorld {
 
 TEST_F(RaisedFloorIt, MinAvailableLimitsEvictions) {
   expectFourOfFiveToStay({{"disruption", {{"budget", "MinAvailable"}, {"minAvailable", 4}}}},
-                         {{"disruption", {{"budget", "Quorum"}, {"minAvailable", nullptr}}}});
+                         {{"disruption", {{"minAvailable", 3}}}});
 }
 
 TEST_F(RaisedFloorIt, MinHealthyLimitsEvictions) {
-  expectFourOfFiveToStay({{"consensus", {{"minHealthy", 4}}}},
+  expectFourOfFiveToStay({{"consensus", {{"minHealthy", 4}}},
+                          {"disruption", {{"budget", "MinAvailable"}, {"minAvailable", 3}}}},
                          {{"consensus", {{"minHealthy", nullptr}}}});
+}
+
+TEST_F(RaisedFloorIt, ByDefaultOnlyBrokenPodsAreEvictedWhileAMemberIsDown) {
+  createGroup("db", {{"replicas", 5}});
+  awaitRest("db");
+  setReady("db-0-0", false);
+  awaitAllowed(4, 0);
+  EXPECT_THAT(evict("db-0-4").output, HasSubstr("disruption budget"));
+  setReady("db-0-1", false);
+  ASSERT_TRUE(waitFor(
+      [&] {
+        const Json budget = getObject(cluster_, {"pdb", "db-0", "-n", ns_});
+        return budget["status"]["currentHealthy"] == 3 &&
+               budget["spec"]["unhealthyPodEvictionPolicy"] == "AlwaysAllow";
+      },
+      kPatience));
+  EXPECT_THAT(evict("db-0-4").output, HasSubstr("disruption budget"));
+  const CommandResult granted = evict("db-0-1");
+  EXPECT_EQ(granted.exit_code, 0) << granted.output;
 }
 
 }  // namespace

@@ -150,7 +150,7 @@ TEST_F(GroupEventsIt, TheStatusShowsTheOperationAndItsObstacle) {
   ASSERT_EQ(cluster_.kubectl({"delete", "resourcequota", "few", "-n", ns_}).exit_code, 0);
   awaitRest("db");
   forgetRefusals();
-  EXPECT_EQ(getObject(cluster_, {"pdb", "db-0", "-n", ns_})["spec"]["minAvailable"], 3);
+  EXPECT_EQ(getObject(cluster_, {"pdb", "db-0", "-n", ns_})["spec"]["minAvailable"], 4);
 }
 
 }  // namespace

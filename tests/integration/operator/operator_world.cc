@@ -161,9 +161,6 @@ void OperatorWorld::createGroup(const std::string& name, const Json& spec_patch)
   Json spec = imagePatch("example.test/db:1");
   spec["template"]["spec"]["terminationGracePeriodSeconds"] = 0;
   spec["template"]["spec"]["automountServiceAccountToken"] = false;
-  // Pods are recreated on updates, unless the test asks for in-place updates.
-  if (spec_patch.value("/updateStrategy/type"_json_pointer, "") != "OnDelete")
-    spec["updateStrategy"] = {{"rollingUpdate", {{"podUpdatePolicy", "Recreate"}}}};
   spec.merge_patch(spec_patch);
   const auto made = create(kGroups, group(name, spec), false);
   ASSERT_TRUE(made.has_value()) << made.error().message;

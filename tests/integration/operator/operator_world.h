@@ -40,8 +40,7 @@ class OperatorWorld : public GroupApi {
   static std::unique_ptr<OperatorProcess> startOperator(
       std::vector<std::string> flags = {}, const std::vector<std::string>& environment = {});
 
-  // Creates a StatefulGroup from a default spec merged with `spec_patch`. podUpdatePolicy defaults
-  // to Recreate.
+  // Creates a StatefulGroup from a default spec merged with `spec_patch`.
   void createGroup(const std::string& name, const Json& spec_patch);
   void changeGroup(const std::string& name, const Json& spec_patch);
   Json getGroup(const std::string& name);

@@ -57,6 +57,7 @@ def measure(workload: Workload, situation: str, rounds: int, action: Callable[[A
         writers[" (all pods)"] = Writer(workload.client, lambda: workload.cluster.endpoints(workload.namespace))
     pauses: dict[str, list[float]] = {route: [] for route in writers}
     before = {route: len(writer.acknowledged) for route, writer in writers.items()}
+    failed = {route: writer.failed for route, writer in writers.items()}
     leaders = workload.cluster.leaders.setdefault((workload.namespace, workload.name), [])
     began, leaders_before = time.monotonic(), len(leaders)
     with contextlib.ExitStack() as stack:
@@ -78,7 +79,8 @@ def measure(workload: Workload, situation: str, rounds: int, action: Callable[[A
         lost = writer.lost()
         print(
             f"{workload.system} as {workload.kind}{route}, {rounds} x {situation} of {seconds:.0f} s: {len(lost)} of "
-            f"{len(writer.acknowledged) - before[route]} acknowledged writes lost; longest pause {max(pauses[route]):.2f} s, "
+            f"{len(writer.acknowledged) - before[route]} acknowledged writes lost; "
+            f"{writer.failed - failed[route]} writes failed; longest pause {max(pauses[route]):.2f} s, "
             f"in the median round {statistics.median(pauses[route]):.2f} s{moves}",
             flush=True,
         )

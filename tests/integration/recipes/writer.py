@@ -34,6 +34,7 @@ class Writer:
         self.client, self.addresses, self.period, self.timeout = client, addresses, period, timeout
         self.numbers, self.turns = NUMBERS, itertools.count()
         self.acknowledged: list[int] = []
+        self.failed = 0
         self.pauses: list[Pause] = []  # before each acknowledged write
         self.error = ""
         self.last = time.monotonic()  # of the last acknowledged write
@@ -68,6 +69,7 @@ class Writer:
                 self.pauses.append(Pause(time.monotonic() - self.last, time.time(), errors))
                 self.last, errors = time.monotonic(), []
             except Exception as error:  # noqa: BLE001 - each client has its own
+                self.failed += 1
                 if not errors or repr(error) != self.error:
                     errors.append(f"{time.monotonic() - self.last:.1f} s {error!r:.80}")
                 self.error = repr(error)

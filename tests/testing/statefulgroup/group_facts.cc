@@ -125,9 +125,11 @@ std::string shortageAmong(const Json& spec, const std::string& shard,
       serving += pod.serves ? 1 : 0;
     }
   }
-  if (wanted.empty() || !votes || serving >= floorIn(spec, voters)) return {};
+  const bool several = spec.value("/disruption/budget"_json_pointer, "") == "MinAvailable";
+  const int needed = std::max(floorIn(spec, voters), several ? 0 : voters - 1);
+  if (wanted.empty() || !votes || serving >= needed) return {};
   return std::to_string(serving) + " of " + std::to_string(voters) + " would serve instead of " +
-         std::to_string(floorIn(spec, voters));
+         std::to_string(needed);
 }
 
 }  // namespace stowage::testing

@@ -32,7 +32,8 @@ struct ShardPod {
 // not include it.
 std::string shortage(const nlohmann::json& spec, const std::string& shard,
                      const std::vector<ShardPod>& pods, int ordinal);
-// Like shortage(), but counts only the members that have a pod.
+// Like shortage(), but for a drain. It counts only the members that have a pod, and by default
+// allows only one of them to be missing.
 std::string shortageAmong(const nlohmann::json& spec, const std::string& shard,
                           const std::vector<ShardPod>& pods, int ordinal);
 

@@ -171,6 +171,15 @@ TEST_F(ReplacementTest, IsRefusedIfTheShardWouldLoseItsQuorum) {
   EXPECT_EQ(judge("db-0-1").refusal, "");
 }
 
+TEST_F(ReplacementTest, OnlyUnavailableMembersAreReplacedWhileOthersAreDown) {
+  harness_.put(1, 5);
+  harness_.cluster.setReady("db-0-1", false);
+  EXPECT_EQ(judge("db-0-0").refusal,
+            "shard 0 cannot spare it: db-0-1 must be available and in sync first");
+  harness_.cluster.setReady("db-0-2", false);
+  EXPECT_EQ(judge("db-0-1").refusal, "");
+}
+
 TEST_F(ReplacementTest, ASingleReplicaNeedsSingleReplicaAllow) {
   harness_.put(1, 1);
   EXPECT_THAT(judge("db-0-0").refusal, HasSubstr("disruption.singleReplica Allow"));

@@ -94,7 +94,8 @@ TEST(Budget, DoesNotShrinkWithTheExistingPods) {
   const Spec five = specOf(5);
   EXPECT_EQ(minAvailable(five, {3, 3, 3}), 4);
   EXPECT_EQ(minAvailable(five, {4, 4, 4}), 4);
-  EXPECT_EQ(minAvailable(five, {5, 5, 5}), 3);
+  EXPECT_EQ(minAvailable(five, {5, 5, 5}), 4);
+  EXPECT_EQ(podsForFloor(five, {5, 5, 5}), 3);
   EXPECT_EQ(minAvailable(three, {5, 5, 5}), 4);
   EXPECT_EQ(minAvailable(three, {4, 4, 5}), 4);
 }
@@ -144,6 +145,20 @@ RC_GTEST_PROP(Budget, AllowedDisruptionsKeepTheMinimumOfVoters, ()) {
   RC_ASSERT(voters - missing >= floorOf(spec, voters));
   if (wantedVoters(spec) > 1 && pods >= spec.replicas) {
     RC_ASSERT(wantedVoters(spec) - missing >= floorOf(spec, wantedVoters(spec)));
+  }
+}
+
+RC_GTEST_PROP(Budget, AllowsSeveralDisruptionsOnlyForAQuorumWithMinAvailable, ()) {
+  const Spec spec = anySpec();
+  const int voters = *rc::gen::inRange(2, 12);
+  const ShardSize seen{voters, voters + *rc::gen::inRange(0, 4), *rc::gen::inRange(0, 16)};
+  const auto budget = minAvailable(spec, seen);
+  RC_ASSERT(budget >= podsForFloor(spec, seen));
+  if (spec.consensus.type == ConsensusType::kQuorum &&
+      spec.disruption.budget == BudgetType::kMinAvailable) {
+    RC_ASSERT(budget == podsForFloor(spec, seen));
+  } else {
+    RC_ASSERT(budget >= std::max({spec.replicas, seen.members, seen.pods}) - 1);
   }
 }
 
@@ -201,7 +216,8 @@ RC_GTEST_PROP(Budget, IsRaisedBeforeAStepAndLoweredAfterIt, ()) {
     step({now.voters - 1, now.members - 1, now.pods});
     step({now.voters, now.members, now.pods - 1});
   }
-  RC_ASSERT(*minAvailable(spec, now) == quorumOf(to));
+  RC_ASSERT(*podsForFloor(spec, now) == quorumOf(to));
+  RC_ASSERT(*minAvailable(spec, now) == to - 1);
 }
 
 }  // namespace

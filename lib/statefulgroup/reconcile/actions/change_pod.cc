@@ -6,6 +6,7 @@
 #include "statefulgroup/json_value.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/disruption.h"
+#include "statefulgroup/quorum.h"
 #include "statefulgroup/reconcile/actions/execute.h"
 #include "statefulgroup/reconcile/actions/operation_record.h"
 #include "statefulgroup/reconcile/actions/shard_check.h"
@@ -97,6 +98,43 @@ ActionResult recreateInstead(const ActionContext& context, const ChangePod& acti
   return written.ok() || isRefused(written) ? ActionResult{End::kStale, {}} : resultOf(written);
 }
 
+// Says what can go wrong in this change that a new pod would avoid. Returns an empty string if
+// nothing is known to.
+std::string harmOf(const InPlaceChange& change) {
+  std::string harm;
+  if (change.restarts_containers)
+    harm += fmt::format(
+        "; pods stay in their Services while their containers stop for the new {}, so clients can "
+        "be refused",
+        change.images ? "image" : "resources");
+  if (change.memory_limit)
+    harm +=
+        "; the memory limit changes without a restart, so a heap that was sized from the old limit "
+        "keeps its size, and can be killed under a lower limit";
+  if (!change.checksum.empty())
+    harm += fmt::format(
+        "; the checksum annotation {} restarts nothing, so the old configuration keeps running",
+        change.checksum);
+  return harm;
+}
+
+// Records one event for each rollout.
+void warnOfHarm(const ActionContext& context, const PodInputs& from, const Revision& to) {
+  const std::string harm = harmOf(inPlaceChange(from, to));
+  if (harm.empty() ||
+      !context.ports.hook_states.begin(fmt::format("harm {} {} {}{}", context.group.meta.uid.view(),
+                                                   to.name(), to.number(), harm)))
+    return;
+  context.warningEvent(
+      "UnsafeUpdateInPlace", "Updating", {},
+      fmt::format("revision {} is applied in place{}; to get new pods for later updates, set "
+                  "updateStrategy.rollingUpdate.podUpdatePolicy: Recreate{}",
+                  to.name(), harm,
+                  sparesNoVoter(context.group.spec)
+                      ? ", and let a voter be disrupted, as with disruption.singleReplica: Allow"
+                      : ""));
+}
+
 // Applies patches until the pod has the revision `action.to`.
 ActionResult patchPod(const ActionContext& context, const ChangePod& action,
                       const std::string& reason) {
@@ -109,6 +147,7 @@ ActionResult patchPod(const ActionContext& context, const ChangePod& action,
       inputsOf(context.observed, context.names, *from, action.replica, slotOf(*action.pod));
   const auto recordUpdate = [&] {
     context.normalEvent("SuccessfulUpdate", "Updating", name, name + ": " + reason);
+    warnOfHarm(context, inputs, *to);
   };
   Answer live = context.writes.get(Resource::kPods, name);
   for (int writes = 0; writes < kMaxWrites; ++writes) {

@@ -79,8 +79,8 @@ void recordRemoval(const ActionContext& context, const RemovePod& action, const 
 // The planner has chosen between eviction and deletion (plan/voluntary.cc). For an update, it has
 // seen in the caches that all wanted members are available (plan/wait_for_members.cc) and that the
 // PodDisruptionBudget is in force (plan/update_members.cc). Before a voluntary removal, in order:
-//   1. checkFloor() reads the shard from the API server. The other available voters must reach the
-//      floor: a majority for consensus Quorum, else all of them (floorOf() in quorum.h).
+//   1. checkFloor() reads the shard from the API server. It must be able to spare the member
+//      (maySpare() and mayLeave() in plan/disruption.h).
 //   2. For an update, checkRecreation() creates missing claims and tries the next pod in a dry run.
 //   3. The operator records the operation in the pod's annotation stowage.dev/operation.
 //   4. MemberHooks::beforeDisruption() (reconcile/member_hooks.cc) asks the agents: health gate,

@@ -15,8 +15,6 @@ class GroupWithAgents : public GroupHarness {
   GroupWithAgents() {
     for (const char* name : {"join", "leave", "removeShard", "switchover"})
       spec["agent"][name] = {{"command", {"true"}}, {"timeoutSeconds", 3600}};
-    // The simulated kubelet cannot restart a sidecar in place.
-    spec["updateStrategy"]["rollingUpdate"]["podUpdatePolicy"] = "Recreate";
     hooks.answer = [this](const statefulgroup::HookRequest& request) { return answer(request); };
   }
 

@@ -51,9 +51,18 @@ TEST_F(CatchingUp, DrainsAndTheReadyConditionWaitUntilTheMemberCatchesUp) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
-TEST_F(CatchingUp, ADrainIsRefusedWhileTwoOfFiveMembersAreBehind) {
+TEST_F(CatchingUp, ADrainIsRefusedWhileOneOfFiveMembersIsBehind) {
+  put(1, 5, gates());
+  drainAndReturnBehind("db-0-4");
+  EXPECT_FALSE(cluster.mayBeEvicted("db-0-3"));
+  catchUp();
+  EXPECT_TRUE(cluster.mayBeEvicted("db-0-3"));
+}
+
+TEST_F(CatchingUp, WithMinAvailableADrainIsRefusedWhileTwoOfFiveMembersAreBehind) {
+  const Json majority = {{"disruption", {{"budget", "MinAvailable"}, {"minAvailable", 3}}}};
   for (const char* field : {"healthGates", "membership"}) {
-    put(1, 5, hook(withClaims(), field, "HTTP"));
+    put(1, 5, hook(withClaims(majority), field, "HTTP"));
     drainAndReturnBehind("db-0-4");
     drainAndReturnBehind("db-0-3");
     EXPECT_FALSE(cluster.mayBeEvicted("db-0-2")) << field;

@@ -215,6 +215,28 @@ TEST_F(CountedMembers, AMemberWhoseRemovalWasRefusedByAnnotationStaysAfterScalin
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
+TEST_F(CountedMembers, AMemberThatLeftByAnnotationDoesNotReturnWithItsOldData) {
+  const Json more =
+      hook(withClaims({{"persistentVolumeClaimRetentionPolicy", {{"whenScaled", "Delete"}}}}),
+           "membership", "PodAnnotation");
+  const auto run = [&](int replicas, bool answers) {
+    cluster.putGroup("db", groupSpec(1, replicas, more));
+    for (int i = 0; i < 40; ++i) {
+      pass();
+      if (answers) answerByAnnotation();
+      kubelet();
+    }
+  };
+  run(5, true);
+  run(3, false);
+  run(5, true);
+  EXPECT_EQ(uidOf("db-0-4"), "");
+  EXPECT_THAT(reason(), ::testing::HasSubstr("data-db-0-4 belongs to a former member"));
+  asAnotherClient([&] { cluster.remove({Resource::kClaims, "ns", "data-db-0-4"}, {}); });
+  run(5, true);
+  EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
+}
+
 TEST_F(CountedMembers, ARefusalForOneAbsentMemberDoesNotDelayTheOthers) {
   put(1, 7, members());
   hooks.answer = [](const HookRequest& request) -> HookAnswer {
@@ -263,7 +285,7 @@ TEST_F(CountedMembers, MetadataIsUpdatedWhileAMemberLeaves) {
                                             : HookAnswer{};
   };
   put(1, 3, members());
-  Json more = members();
+  Json more = members(withImage("example.test/db:1", "InPlaceIfPossible"));
   more["template"]["metadata"]["labels"]["team"] = "a";
   put(1, 3, more);
   const Json& pod = *cluster.find(Resource::kPods, "db-0-0");
@@ -283,7 +305,7 @@ TEST_F(CountedMembers, ARefusedInPlaceUpdateIsRecordedOnce) {
   cluster.admission = [](const Json& pod) {
     return pod["metadata"].contains("uid") ? std::string("no") : std::string();
   };
-  Json more = members();
+  Json more = members(withImage("example.test/db:1", "InPlaceIfPossible"));
   more["template"]["spec"]["tolerations"] = Json::array({{{"key", "x"}, {"operator", "Exists"}}});
   std::map<std::string, int> records;
   cluster.on_write = [&records, judge = cluster.on_write](

@@ -232,5 +232,25 @@ TEST_F(GroupDegradation, TheMessageGivesTheCommandForManualRecovery) {
   EXPECT_THAT(message(), HasSubstr("if the node is off: kubectl taint node node-of-db-0-1 "));
 }
 
+// The scheduler says this of the other nodes, also if the volume's node is only cordoned or full.
+TEST_F(GroupDegradation, APendingMemberShowsTheSchedulersMessageAndNoAdviceToDeleteData) {
+  const std::string said =
+      "0/3 nodes are available: 1 node(s) were unschedulable, 2 node(s) didn't match "
+      "PersistentVolume's node affinity.";
+  longSince(withClaims());
+  unschedulable = {"db-0-1"};
+  cluster.drain("db-0-1");
+  settle();
+  const Json unscheduled = {{"type", "PodScheduled"}, {"status", "False"}, {"message", said}};
+  asAnotherClient([&] {
+    cluster.patch({Resource::kPods, "ns", "db-0-1"}, "",
+                  Json{{"status", {{"conditions", Json::array({unscheduled})}}}}.dump());
+  });
+  clock.advance(seconds(601));
+  pass();
+  EXPECT_EQ(reason(), "db-0-1 is pending: " + said);
+  EXPECT_EQ(status()["conditions"][3]["message"], reason());
+}
+
 }  // namespace
 }  // namespace stowage::testing

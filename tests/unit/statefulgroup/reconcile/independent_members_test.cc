@@ -114,7 +114,7 @@ TEST_F(IndependentMembers, MembersAreRecreatedIfTheApiServerRefusesAMetadataPatc
   cluster.admission = [](const Json& pod) {
     return pod["metadata"].contains("uid") ? std::string("no updates here") : std::string();
   };
-  Json more;
+  Json more = withImage("example.test/db:1", "InPlaceIfPossible");
   more["template"]["spec"]["tolerations"] = Json::array({{{"key", "x"}, {"operator", "Exists"}}});
   put(1, 3, more);
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
@@ -223,7 +223,8 @@ TEST_F(IndependentMembers, AReconcileEndsInTimeAlthoughAllCreationsAreRefused) {
 }
 
 TEST_F(IndependentMembers, MembersThatRefuseAPatchAreRecreatedShardByShard) {
-  Json more = {{"disruption", {{"singleReplica", "Allow"}}}};
+  Json more = withImage("example.test/db:1", "InPlaceIfPossible");
+  more["disruption"]["singleReplica"] = "Allow";
   put(4, 1, more);
   cluster.admission = [](const Json& pod) {
     return pod["metadata"].contains("uid") ? std::string("no") : std::string();

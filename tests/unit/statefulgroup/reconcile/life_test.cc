@@ -96,7 +96,7 @@ TEST_F(GroupLife, ScalesOutAndInOneMemberAtATime) {
   put(1, 3);
   put(1, 5);
   EXPECT_THAT(pods(), SizeIs(5));
-  EXPECT_EQ(minAvailable(), 3);
+  EXPECT_EQ(minAvailable(), 4);
   takeRemovals();
   put(1, 3);
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-4", "db-0-3"));

@@ -39,7 +39,8 @@ TEST_F(GroupRollout, MetadataIsUpdatedInPlace) {
   put(2, 3);
   takeRemovals();
   const std::string uid = uidOf("db-1-2");
-  const Json more = {{"template", {{"metadata", {{"labels", {{"tier", "gold"}}}}}}}};
+  Json more = withImage("example.test/db:1", "InPlaceIfPossible");
+  more["template"]["metadata"]["labels"]["tier"] = "gold";
   put(2, 3, more);
   EXPECT_THAT(takeRemovals(), IsEmpty());
   EXPECT_EQ(uidOf("db-1-2"), uid);
@@ -67,8 +68,9 @@ TEST_F(GroupRollout, WithInPlaceOnlyAnUpdateThatNeedsANewPodWaits) {
 // The patch has the uid of the observed pod as a precondition.
 TEST_F(GroupRollout, APodThatWasRecreatedMeanwhileIsNotPatched) {
   put(1, 3);
-  cluster.putGroup("db",
-                   groupSpec(1, 3, {{"template", {{"metadata", {{"labels", {{"a", "b"}}}}}}}}));
+  Json more = withImage("example.test/db:1", "InPlaceIfPossible");
+  more["template"]["metadata"]["labels"]["a"] = "b";
+  cluster.putGroup("db", groupSpec(1, 3, more));
   pass();  // creates the revision
   view.sync(cluster);
   asAnotherClient([&] {
