@@ -75,8 +75,11 @@ int minAvailableVoters(const ShardView& shard, const Spec& spec) {
 
 const Member* voterToWaitFor(const ShardView& shard, const Member& member, const Spec& spec) {
   if (!member.inSync() || !disruptsOneAtATime(spec)) return nullptr;
+  // A member without a working agent may be updated before others that cannot catch up.
+  const bool unanswered = isOutdatedAndUnanswered(member, spec);
   const auto found = std::ranges::find_if(shard.members, [&](const Member& other) {
-    return other.wanted && other.voter && !other.inSync() && !hasBegunToLeave(other, spec);
+    const bool counts = unanswered ? other.available() : other.inSync();
+    return other.wanted && other.voter && !counts && !hasBegunToLeave(other, spec);
   });
   return found == shard.members.end() ? nullptr : &*found;
 }

@@ -70,6 +70,7 @@ class Upgrade(unittest.TestCase):
 
     def apply_crd(self, checkout: pathlib.Path, default: str) -> None:
         self.cluster.kubectl("apply", "--server-side", "-f", checkout / CRD)
+        wait_for("the CRD is served", lambda: "statefulgroups" in self.cluster.kubectl("api-resources"))
 
         def is_served() -> bool:
             status, group = self.api("POST", f"{GROUPS}?dryRun=All", self.manifest("probe", SPECS["tuned"]))

@@ -180,6 +180,21 @@ TEST_P(OneAtATime, AnUpdateFixesTheAgentsThatCannotRemoveABrokenMember) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
+// Version 1 has no agent, and the agent of version 2 joins but never catches up.
+TEST_P(OneAtATime, AnUpdateReplacesMissingAndBrokenAgents) {
+  put(1, size, withClaims());
+  hooks.answer = [](const HookRequest& request) {
+    const bool fails =
+        request.agent.containers.front().image == "example.test/db:1" || isAfterUpdate(request);
+    return fails ? HookAnswer{HookAnswer::Kind::kFailed, "broken"} : HookAnswer{};
+  };
+  for (const char* image : {"example.test/db:2", "example.test/db:3"}) {
+    put(1, size, hook(members(withImage(image)), "healthGates", "HTTP"));
+    runFor(2);
+  }
+  EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
+}
+
 TEST_P(OneAtATime, NewMembersJoinOneByOneWhileAMajorityIsAvailable) {
   put(1, size, members());
   breakPods(minorityFrom(0));
