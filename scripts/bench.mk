@@ -89,7 +89,8 @@ bench-rebalancing: check-deps ## replay the DLRM trace from a spread start with 
 	$(NINJA) -C build/release rebalancing_quality
 	for role in CN HN; do build/release/bench/rebalancing_quality "$(DATA)/dlrm2025" $$role $(or $(MODE),Enabled) $(or $(INTERVAL),24h); done
 
-bench-autoscalers: check-deps check-go ## play a day beside the real Karpenter, with and without Stowage: CLUSTER_AUTOSCALER=binary SEEDS PARALLEL OUT=folder
+bench-autoscalers: check-deps check-go ## play a day beside the real Karpenter, with and without Stowage: CLUSTER_AUTOSCALER=binary SEEDS PARALLEL OUT=folder; or an hour of CI jobs: DATA=folder TRACE
 	@cmake --preset release >/dev/null
 	$(NINJA) -C build/release stowage-scheduler
-	bench/autoscalers/run.py --seeds $(or $(SEEDS),3) --parallel $(or $(PARALLEL),5) $(if $(OUT),--out $(OUT))
+	bench/autoscalers/run.py --seeds $(or $(SEEDS),3) --parallel $(or $(PARALLEL),5) $(if $(OUT),--out $(OUT)) \
+	  $(if $(DATA),--data $(DATA)) $(if $(TRACE),--trace $(TRACE))

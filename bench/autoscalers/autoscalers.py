@@ -54,28 +54,31 @@ def count_node_claims(cluster: Cluster) -> int:
     return len(cluster.api.must("GET", f"{karpenter.API}/nodeclaims")["items"])
 
 
-def start_karpenter(cluster: Cluster, set_up: SetUp) -> None:
+def instance_type(name: str, size: tuple[float, float], cost: float, zones: tuple[str, ...]) -> Json:
     on_demand = karpenter.requirement("karpenter.sh/capacity-type", "on-demand")
-    types = [
-        {
-            "name": name,
-            "architecture": "amd64",
-            "operatingSystems": ["linux"],
-            "resources": objects.resources(*size),
-            "offerings": [
-                {"Price": price(name), "Requirements": [on_demand, karpenter.requirement(objects.ZONE, zone)]}
-                for zone in ZONES
-            ],
-        }
-        for name, size in SIZES.items()
-    ]
-    pool = karpenter.create_pool(cluster, {"consolidationPolicy": "WhenEmptyOrUnderutilized", "consolidateAfter": "0s"})
+    return {
+        "name": name,
+        "architecture": "amd64",
+        "operatingSystems": ["linux"],
+        "resources": objects.resources(*size),
+        "offerings": [
+            {"Price": cost, "Requirements": [on_demand, karpenter.requirement(objects.ZONE, zone)]} for zone in zones
+        ],
+    }
+
+
+def run_karpenter(cluster: Cluster, types: list[Json]) -> None:
     delay = {"spec": {"nodeRegistrationDelay": f"{NODE_SECONDS}s"}}
     cluster.k("patch", "kwoknodeclass", "default", "--type=merge", "-p", json.dumps(delay))
-    if set_up.stable_pool:
-        create_stable_pool(cluster, pool)
     binary = os.environ.get("KARPENTER") or chart.tool("karpenter")
     karpenter.start_program(cluster, binary, types, f"--metrics-port={METRICS_PORT}")
+
+
+def start_karpenter(cluster: Cluster, set_up: SetUp) -> None:
+    pool = karpenter.create_pool(cluster, {"consolidationPolicy": "WhenEmptyOrUnderutilized", "consolidateAfter": "0s"})
+    if set_up.stable_pool:
+        create_stable_pool(cluster, pool)
+    run_karpenter(cluster, [instance_type(name, size, price(name), ZONES) for name, size in SIZES.items()])
 
 
 def group_node(name: str, zone: str) -> Json:

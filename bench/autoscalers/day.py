@@ -4,13 +4,9 @@ day.py BUILD FOLDER AUTOSCALER SIDE SEED
 """
 
 import collections
-import contextlib
-import json
 import pathlib
-import shutil
 import statistics
 import sys
-import threading
 import time
 
 import autoscalers
@@ -18,11 +14,11 @@ import fixed_nodes
 import objects
 import release
 import set_ups
-from cluster import Cluster, policy_options
-from harness import CONTROLPLANE, MERGE, Api, run, wait_for
+from cluster import Cluster
+from harness import CONTROLPLANE, MERGE, run, wait_for
 from harness.kubelets import is_serving
-from hollow_kubelet import end_with_thread
 from recorder import Recorder
+from runs import check_programs, new_cluster, save_result
 from slow_kubelets import SlowKubelets
 from workloads import LOAD_BY_SHIFT, NAMESPACE, STABLE_TAINT, Json, Workloads, pod_spec_of
 
@@ -39,7 +35,6 @@ class Day:
         if set_up.second_replicas:
             self.workloads.add_second_replicas()
         plane = pathlib.Path(cluster.admin).parent
-        cluster.api = Api(plane)
         run(CONTROLPLANE, "start-controller-manager", plane, ",".join(f"{name}-controller" for name in CONTROLLERS))
         run(CONTROLPLANE, "start-scheduler", plane)
         # Karpenter's provider waits before it creates a Node, but Cluster Autoscaler's does not.
@@ -98,8 +93,7 @@ class Day:
         last_change, first_loop = None, 0
         while time.monotonic() < deadline:
             time.sleep(2)
-            if ended := [name for name, process in self.cluster.processes.items() if process.poll() is not None]:
-                raise RuntimeError(f"these programs have ended: {ended}")
+            check_programs(self.cluster)
             if self.unfinished():
                 last_change = None
                 continue
@@ -155,28 +149,13 @@ def count_webhook_timeouts(cluster: Cluster) -> int:
     return sum("failing open" in line and "deadline exceeded" in line for line in lines)
 
 
-def keep_logs(cluster: Cluster, folder: pathlib.Path) -> None:
-    for log in cluster.folder.rglob("*.log"):
-        shutil.copy(log, folder)
-    (folder / "events.log").write_text(cluster.k("get", "events", "-n", NAMESPACE, check=False))
-
-
 def main() -> None:
     build, folder = map(pathlib.Path, sys.argv[1:3])
     autoscaler, side, seed = sys.argv[3:]
-    threading.excepthook = end_with_thread
-    no_audit = folder / "audit-policy.json"
-    no_audit.write_text(json.dumps({"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "None"}]}))
-    with contextlib.closing(Cluster("--audit-policy", no_audit, *policy_options())) as cluster:
-        try:
-            day = Day(cluster, set_ups.find(autoscaler, side), int(seed))
-            result = day.play_peak(build) if autoscaler == "none" else day.play(build)
-            result["timeouts"] = count_webhook_timeouts(cluster)
-            # A resumed benchmark trusts this file, so it must never be incomplete.
-            (folder / "result.tmp").write_text(json.dumps(result))
-            (folder / "result.tmp").rename(folder / "result.json")
-        finally:
-            keep_logs(cluster, folder)
+    with new_cluster(folder) as cluster:
+        day = Day(cluster, set_ups.find(autoscaler, side), int(seed))
+        result = day.play_peak(build) if autoscaler == "none" else day.play(build)
+        save_result(folder, result | {"timeouts": count_webhook_timeouts(cluster)})
 
 
 if __name__ == "__main__":

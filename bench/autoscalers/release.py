@@ -15,32 +15,40 @@ SECURE_PORT, WEBHOOK_PORT = 10259, 10250
 REBALANCING = ("mode=Enabled", "interval=2s", "minPodAge=0s", "maxMovesPerHour=1000", "maxEmptyNodes=100")
 
 
+def install_chart(cluster: Cluster, values: list[str]) -> None:
+    settings = ",".join(["scheduler.replicaCount=1", "operator.enabled=false", *values])
+    cluster.h("install", "stowage", chart.CHART, "-n", SYSTEM, "--create-namespace", "--set", settings)
+
+
+def run_scheduler(cluster: Cluster, build: pathlib.Path, *flags: object) -> None:
+    config = cluster.folder / "scheduler.yaml"
+    config_map = cluster.api.must("GET", f"/api/v1/namespaces/{SYSTEM}/configmaps/stowage-scheduler")
+    config.write_text(config_map["data"]["scheduler.yaml"])
+    cluster.run_program(
+        build, "scheduler", "--config", config, "--leader-elect=false", f"--secure-port={SECURE_PORT}", *flags
+    )
+
+
 def install(cluster: Cluster, build: pathlib.Path, set_up: SetUp) -> None:
     # Routing needs a ready scheduler pod. Like the autoscaler's own pods, that pod is on no side's bill.
     node = objects.node(SYSTEM_NODE) | {"spec": {"taints": [{"key": "CriticalAddonsOnly", "effect": "NoSchedule"}]}}
     node["metadata"]["labels"] = {"pool": "system", objects.CONTROL_PLANE: "", "kubernetes.io/os": "linux"}
     cluster.api.must("POST", "/api/v1/nodes", node)
     values = [
-        "scheduler.replicaCount=1",
         "scheduler.nodeSelector.pool=system",
-        "operator.enabled=false",
         "scheduler.config.startFirst.enabled=true",
         "scheduler.evictionWebhook.enabled=true",
         f"scheduler.routing.enabled={str(set_up.routing).lower()}",
     ]
     if set_up.rebalancer:
         values += [f"scheduler.config.rebalancing.{each}" for each in REBALANCING]
-    cluster.h("install", "stowage", chart.CHART, "-n", SYSTEM, "--create-namespace", "--set", ",".join(values))
+    install_chart(cluster, values)
     cluster.k("label", "namespace", NAMESPACE, "stowage.dev/rebalance=true")
     if set_up.routing:
         cluster.k("label", "namespace", NAMESPACE, "stowage.dev/schedule=true")
         wait_for("new pods are routed", lambda: is_routed(cluster))
-    config = cluster.folder / "scheduler.yaml"
-    config_map = cluster.api.must("GET", f"/api/v1/namespaces/{SYSTEM}/configmaps/stowage-scheduler")
-    config.write_text(config_map["data"]["scheduler.yaml"])
     webhook = Webhook(cluster.api, cluster.folder)
-    flags = ["--config", config, "--leader-elect=false", f"--secure-port={SECURE_PORT}", *webhook.flags(WEBHOOK_PORT)]
-    cluster.run_program(build, "scheduler", *flags)
+    run_scheduler(cluster, build, *webhook.flags(WEBHOOK_PORT))
     webhook.point_at(WEBHOOK_PORT)
     webhook.await_working(NAMESPACE)
 

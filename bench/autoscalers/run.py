@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Plays a day beside real node autoscalers, with and without Stowage, and prints a table.
 
+With --data, it instead plays an hour of CI jobs beside Karpenter, with three placement policies at the same time.
 docs/background/benchmarks-autoscalers.md describes the method. It needs root or user namespaces.
 
 environment:
@@ -19,6 +20,7 @@ import sys
 import threading
 import time
 
+import job_results
 from set_ups import SET_UPS
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -47,12 +49,12 @@ def fetch_tools() -> None:
     subprocess.run([tools, "source", "karpenter"], check=True, stdout=subprocess.DEVNULL)
 
 
-def play(build: pathlib.Path, folder: pathlib.Path, run: tuple[str, str, str]) -> bool:
+def play(script: str, build: pathlib.Path, folder: pathlib.Path, *arguments: str) -> bool:
     folder.mkdir(parents=True, exist_ok=True)
     # Karpenter listens on all addresses, so each run gets a network that has only loopback.
     command = ["unshare", "--net", *(["--map-root-user"] if os.getuid() else [])]
     command += ["sh", "-ec", 'PATH=$PATH:/usr/sbin ip link set lo up; exec "$@"', "sh"]
-    command += [sys.executable, "-B", str(ROOT / "bench/autoscalers/day.py"), str(build), str(folder), *run]
+    command += [sys.executable, "-B", str(ROOT / "bench/autoscalers" / script), str(build), str(folder), *arguments]
     environment = os.environ | {"PYTHONPATH": os.pathsep.join(str(ROOT / each) for each in MODULE_FOLDERS)}
     with open(folder / "timeline.log", "w") as log:
         print("started:", log.name, flush=True)
@@ -70,13 +72,21 @@ def play_all(build: pathlib.Path, out: pathlib.Path, runs: list[tuple[str, str, 
         with turn:
             if stopped.wait(0 if run == left[0] else SECONDS_BETWEEN_STARTS):
                 return False
-        return play(build, out / "-".join(run), run)
+        return play("day.py", build, out / "-".join(run), *run)
 
     with concurrent.futures.ThreadPoolExecutor(parallel) as pool:
         try:
             return all(list(pool.map(play_in_turn, left)))
         finally:
             stopped.set()
+
+
+def play_jobs(build: pathlib.Path, out: pathlib.Path, trace: pathlib.Path, minutes: int) -> bool:
+    folder = out / f"jobs-{trace.stem}-{minutes}"
+    finished = (folder / "result.json").exists() or play("job_hour.py", build, folder, str(trace), str(minutes))
+    if finished:
+        job_results.print_tables(folder / "result.json")
+    return finished
 
 
 def mean_and_range(values: list[float]) -> str:
@@ -107,7 +117,18 @@ def main() -> None:
     parser.add_argument("--sides", nargs="+", choices=SIDES, default=SIDES)
     parser.add_argument("--seeds", type=int, default=3, help="the number of seeds")
     parser.add_argument("--parallel", type=int, default=5, help="the number of runs at a time")
+    parser.add_argument("--data", type=pathlib.Path, help="a folder with jobs/pools.csv and the traces that it lists")
+    parser.add_argument("--trace", default="ci-iree-folded", help="the trace of --data to play")
+    parser.add_argument("--minutes", type=int, default=60, help="play only the start of the hour, as a trial")
     options = parser.parse_args()
+    if options.data:
+        trace = options.data.resolve() / f"jobs/{options.trace}.csv"
+        if not trace.is_file():
+            parser.error(f"{trace} does not exist")
+        if not 1 <= options.minutes <= 60:
+            parser.error("--minutes must be from 1 to 60")
+        fetch_tools()
+        sys.exit(0 if play_jobs(options.build.resolve(), options.out.resolve(), trace, options.minutes) else 1)
     fetch_tools()
     runs = [
         (each.autoscaler, each.side, str(seed))
