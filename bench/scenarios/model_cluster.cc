@@ -23,6 +23,7 @@ ModelCluster::ModelCluster(const Scenario& scenario, const scheduling::Profile& 
   options_.profiles = {profile, other};
   options_.profiles.front().scheduler_name = kOurScheduler;
   options_.preemption = false;
+  options_.learns_durations = true;
   std::vector<Scenario::Node> nodes = scenario.nodes;
   base::Rng rng(tie_seed);
   for (std::size_t i = nodes.size(); tie_seed != 0 && i > 1; --i)
