@@ -29,10 +29,15 @@ const auto& jobSystems() {
       {{kubeapi::kBuildkitePipeline}, {kubeapi::kBuildkiteStep}},
       {{kubeapi::kJenkinsRun, true}},
       {{"prow.k8s.io/refs.repo"}, {"prow.k8s.io/job"}},
+      {{"woodpecker-ci.org/repo-full-name"}, {"woodpecker-ci.org/step"}},
+      {{"io.drone.repo.name"}, {"io.drone.stage.name"}},
       {{"actions.github.com/scale-set-name"}},  // A runner gets its job only after it has started.
       {{"tekton.dev/pipeline", true}, {"tekton.dev/pipelineTask"}},
       {{"tekton.dev/task"}},
       {{"dag_id"}, {"task_id"}},  // Airflow
+      {{"dagster/job"}, {"dagster/op"}},
+      {{"workflow-name"}, {"task-name"}},  // Flyte
+      {{"prefect.io/deployment-name"}},
       {{"spark-app-name", true}, {"spark-role"}},
       {{"nextflow.io/app"}, {"nextflow.io/processName"}},
   });

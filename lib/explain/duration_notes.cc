@@ -13,12 +13,13 @@ namespace {
 
 using scheduling::DurationFinding;
 
-// Rounds to whole minutes or hours, where roughDuration() would cut off the rest.
 std::string aboutSeconds(double seconds) {
   if (std::isinf(seconds)) return "more than a week";
-  const double unit = seconds < 120 ? 1 : seconds < 7200 ? 60 : 3600;
-  return "about " +
-         roughDuration(std::chrono::seconds(std::llround(unit * std::round(seconds / unit))));
+  if (seconds < 90) return "a minute or less";
+  // Round first, because roughDuration() cuts off the rest.
+  const long long unit = seconds < 7200 ? 60 : 3600;
+  const std::chrono::seconds rounded(unit * std::llround(seconds / static_cast<double>(unit)));
+  return "about " + roughDuration(rounded);
 }
 
 std::string sentenceOnNode(const DurationFinding& job, const Symbol& node, double in_use) {
@@ -29,7 +30,7 @@ std::string sentenceOnNode(const DurationFinding& job, const Symbol& node, doubl
                        node.view());
   return fmt::format("The other jobs on {} are expected to end in {}, so the pod adds {}.",
                      node.view(), aboutSeconds(in_use),
-                     *job.seconds <= in_use
+                     *job.seconds <= 1.1 * in_use
                          ? "little or no node time"
                          : aboutSeconds(*job.seconds - in_use) + " of node time");
 }
@@ -41,14 +42,17 @@ void noteDuration(const scheduling::PodInspection& found, Explanation& out) {
   const DurationFinding& job = *found.duration;
   if (!job.seconds) {
     out.notes.emplace_back(
-        "The pod's duration is unknown. Only the running scheduler learns durations, from the jobs "
-        "that it has seen end. Ask it with --scheduler-url.");
+        "The pod's duration is unknown. Only the running scheduler (--scheduler-url) knows "
+        "durations, and only once it has seen a job end.");
     return;
   }
   std::string note = fmt::format(
       "Packing expects the pod to run for {}, from {}.", aboutSeconds(*job.seconds),
       job.runs == 0 ? "similar jobs, because it has seen no run of this one"
                     : counted(static_cast<std::size_t>(job.runs), "recent run") + " of this job");
+  if (job.long_seconds > 2 * *job.seconds + 60)
+    note += fmt::format(" One run in four is expected to take {} or longer.",
+                        aboutSeconds(job.long_seconds));
   if (const auto own = job.seconds_in_use.find(out.node); own != job.seconds_in_use.end())
     note += " " + sentenceOnNode(job, out.node, own->second);
   if (!job.best_fit.empty() && job.best_fit != out.node && found.chosen == out.node) {

@@ -10,7 +10,8 @@ namespace {
 // others would be a large part of the memory.
 bool isKeptCondition(std::string_view type) {
   return type == "PodScheduled" || type == "Ready" || type == "DisruptionTarget" ||
-         type == "PodResizePending" || type == "SchedulerEvaluationCompleted";
+         type == "PodResizePending" || type == "SchedulerEvaluationCompleted" ||
+         type == "TerminationTarget";
 }
 
 void readPodConditions(JsonReading& reading, JsonElement element, std::vector<Condition>& out) {

@@ -83,12 +83,12 @@ void addJob(Survival& node, const Survival& job) {
   node = both;
 }
 
-double medianSeconds(const Survival& survival) {
+double secondsUntil(float chance, const Survival& survival) {
   float from = 0;
   float before = 1;
   for (std::size_t i = 0; i < kRunTimeSteps; ++i) {
-    if (survival[i] < 0.5F)
-      return from + (kSeconds[i] - from) * (before - 0.5F) / (before - survival[i]);
+    if (survival[i] < chance)
+      return from + (kSeconds[i] - from) * (before - chance) / (before - survival[i]);
     from = kSeconds[i];
     before = survival[i];
   }
@@ -98,17 +98,21 @@ double medianSeconds(const Survival& survival) {
 NodeTimeCost::NodeTimeCost(const Survival& job, const Survival& all_jobs) {
   // The points of a job of typical length on a node that would otherwise be empty at once.
   constexpr float kAlone = 4000;
-  constexpr float kOutlived = 105;
+  constexpr float kOutlived = 115;
+  constexpr float kRare = 0.01F;  // No node is left to longer jobs that hardly ever come.
   float seconds = 1;
   for (std::size_t i = 0; i < kRunTimeSteps; ++i) seconds += kWidths[i] * job[i];
   on_empty_node_ = kAlone * std::cbrt(seconds / kTypicalSeconds);
   for (std::size_t i = 0; i < kRunTimeSteps; ++i) {
-    const float ends_earlier = std::max(1 - job[i] / all_jobs[i], 0.0F);
+    const float ends_earlier = std::max(all_jobs[i] - job[i], 0.0F) / (all_jobs[i] + kRare);
     if_in_use_[i] = kOutlived * ends_earlier - on_empty_node_ / seconds * kWidths[i] * job[i];
   }
 }
 
 std::int64_t NodeTimeCost::on(const Survival& node) const {
+  // A node that stays for good is paid for anyway. If short jobs avoided it, a trickle of them
+  // would keep another node in use forever.
+  if (node.back() >= 1) return 0;
   float points = on_empty_node_;
   for (std::size_t i = 0; i < kRunTimeSteps; ++i) points += if_in_use_[i] * node[i];
   return static_cast<std::int64_t>(points);

@@ -6,7 +6,7 @@
 //             + weight * (steps at which it has ended, but a typical job and the node have not)
 //
 // The first part is what the job adds to the bill. The second leaves nodes that stay long to the
-// jobs that need them.
+// jobs that need them. Both are zero on a node with services.
 #pragma once
 
 #include <array>
@@ -43,8 +43,9 @@ const Survival& unknownJob();
 Survival afterAge(const Survival& job, double seconds);
 // Adds a job to the chances that a node is in use.
 void addJob(Survival& node, const Survival& job);
-// Returns infinity if the median lies beyond the last step.
-double medianSeconds(const Survival& survival);
+// Returns when the chance has fallen to this value, or infinity if that is after the last step.
+double secondsUntil(float chance, const Survival& survival);
+inline double medianSeconds(const Survival& survival) { return secondsUntil(0.5F, survival); }
 
 // The formula above, for one job. The result is in points of Packing's cost.
 class NodeTimeCost {

@@ -176,6 +176,7 @@ void Diagnosis::inspectDuration(const Attempt& attempt, std::span<const NodeInde
   const JobKinds kinds = kindsOf(attempt.pod);
   const placement::Survival job = durations.of(kinds);
   finding.seconds = placement::medianSeconds(job);
+  finding.long_seconds = placement::secondsUntil(0.25F, job);
   finding.runs = durations.runsOf(kinds);
   for (const NodeIndex node : feasible) {
     const auto& in_use = outlook.of(node, now);

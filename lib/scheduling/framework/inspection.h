@@ -70,6 +70,7 @@ struct GangFinding {
 // end is in sight.
 struct DurationFinding {
   std::optional<double> seconds;  // It is absent if no duration has been learned.
+  double long_seconds = 0;        // One run in four is expected to take longer than this.
   int runs = 0;                   // The runs of this very job from which it was learned.
   std::map<base::Symbol, double>
       seconds_in_use;     // How long each node stays in use without the pod.

@@ -62,6 +62,7 @@ double secondsOnNode(const kubeapi::Pod& pod, base::WallTime now) {
 
 bool ranToItsEnd(const kubeapi::Pod& last, const kubeapi::Node& node) {
   static const base::Symbol disruption("DisruptionTarget");
+  static const base::Symbol stopped_by_kueue("TerminationTarget");
   if (!last.spec.runs_to_completion || !arrivalOnNode(last)) return false;
   // A kubelet gives a reason if it ends the pod. Only the job's deadline would end the next run
   // too.
@@ -71,6 +72,7 @@ bool ranToItsEnd(const kubeapi::Pod& last, const kubeapi::Node& node) {
            taint.key.view() == "node.kubernetes.io/not-ready";
   };
   return trueCondition(last.status.conditions, disruption) == nullptr &&
+         trueCondition(last.status.conditions, stopped_by_kueue) == nullptr &&
          std::ranges::none_of(node.taints, says_node_is_down);
 }
 

@@ -69,7 +69,7 @@ class JobDurations(World):
         self.assertNotIn("secret", snapshot.read_text().splitlines()[1])
         ask = ("--scheduler-url", f"https://127.0.0.1:{self.port}", "--scheduler-ca", self.certificate)
         for source in (ask, ("--from", snapshot)):
-            for job, duration in ((long_job, "[56][0-9]m"), (short_job, "(2m|1[0-9][0-9]s)")):
+            for job, duration in ((long_job, "[56][0-9]m"), (short_job, "2m")):
                 answer = self.plugin("explain", job["metadata"]["name"], *source, token=token)
                 self.assertRegex(" ".join(answer.stdout.split()), f"run for about {duration}, from 3 recent runs")
         answer = self.plugin("explain", long_job["metadata"]["name"])

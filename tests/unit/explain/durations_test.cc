@@ -69,7 +69,9 @@ TEST_F(ExplainDurations, ARunningJobIsComparedWithItsOwnNode) {
 }
 
 TEST_F(ExplainDurations, ANewJobSaysThatItsDurationIsBorrowed) {
-  EXPECT_THAT(notesOn(job("deploy-1")), Contains(HasSubstr("from similar jobs")));
+  EXPECT_THAT(notesOn(job("deploy-1")),
+              Contains(::testing::AllOf(HasSubstr("from similar jobs"),
+                                        HasSubstr("One run in four is expected to take about"))));
 }
 
 TEST_F(ExplainDurations, WithoutTheSchedulersStateTheDurationIsUnknown) {

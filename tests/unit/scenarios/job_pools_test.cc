@@ -57,6 +57,16 @@ TEST(JobPools, RecurringJobsCostLessThanWithMostAllocated) {
   EXPECT_LT(ours.mean_wait_seconds, peer.mean_wait_seconds + 2);
 }
 
+TEST(JobPools, ATrickleOfShortJobsKeepsNoNodeBesideServicesWithRoom) {
+  // A burst opens a second node. Afterwards, all jobs fit beside the service.
+  JobPool pool{{8, 32}, {{0, 1e6, "web", "shop", {3, 12}, true}}};
+  for (int i = 0; i < 7; ++i) pool.jobs.push_back({100, 240, "report", "shop", {1, 4}});
+  for (double start = 200; start <= 36'200; start += 90)
+    pool.jobs.push_back({start, 240, "report", "shop", {1, 4}});
+  const double hours_of_one_node = 0.8 * 36'200 / 3600;
+  EXPECT_NEAR(playJobs(pool, policy("consolidate"), 1).node_hours, hours_of_one_node, 0.01);
+}
+
 // Single runs differ by about 2 % by chance.
 TEST(JobPools, JobsThatCannotBePredictedCostNoMoreThanWithMostAllocated) {
   double mean = 0;

@@ -153,6 +153,35 @@ std::vector<BatchSystem> batchSystems() {
              .label("spark-app-name", app)
              .label("spark-role", "executor");
        }},
+      {"Dagster",
+       [](Job job, Run run) {
+         return podOfKubernetesJob("dagster-step-" + run.hex(32), run)
+             .label("dagster/job", "daily")
+             .label("dagster/op", job);
+       }},
+      {"Flyte",
+       [](Job job, Run run) {
+         return makePod(run.alphanumeric() + "-n0-0")
+             .label("workflow-name", "daily")
+             .label("task-name", job);
+       }},
+      {"Prefect",
+       [](Job job, Run run) {
+         return podOfKubernetesJob(run.alphanumeric() + "-" + run.generated(), run)
+             .label("prefect.io/deployment-name", job);
+       }},
+      {"Woodpecker",
+       [](Job job, Run run) {
+         return makePod("wp-01h" + run.alphanumeric())
+             .label("woodpecker-ci.org/repo-full-name", "shop")
+             .label("woodpecker-ci.org/step", job);
+       }},
+      {"Drone",
+       [](Job job, Run run) {
+         return makePod("drone-" + run.alphanumeric())
+             .label("io.drone.repo.name", "shop")
+             .label("io.drone.stage.name", job);
+       }},
       {"Nextflow",
        [](Job job, Run run) {
          return makePod("nf-" + run.hex(32) + "-" + run.hex(5))

@@ -99,6 +99,21 @@ TEST_F(JobPacking, ServicesCountAsStayingButDaemonSetsDoNot) {
   EXPECT_EQ(nodeFor(job("build")), "services");
 }
 
+TEST_F(JobPacking, AShortJobDoesNotAvoidANodeWithServices) {
+  setUpPool();
+  start(wanting(3000, "web").owner("ReplicaSet", "web"), "long");
+  EXPECT_EQ(nodeFor(job("lint")), "long");
+}
+
+TEST_F(JobPacking, NoNodeIsLeftToLongJobsThatHardlyEverCome) {
+  addNodes();
+  for (int i = 0; i < 4; ++i) teach("lint", minutes(4));
+  start(job("notebook", 2000), "long");
+  harness().advance(minutes(600));
+  start(job("lint"), "brief");
+  EXPECT_EQ(nodeFor(job("lint")), "long");
+}
+
 TEST_F(JobPacking, AJobNeverOpensAnEmptyNodeForItsDuration) {
   setUpPool();
   start(job("build", 6000), "long");
@@ -166,6 +181,8 @@ TEST_F(JobPacking, EvictionsPreemptionsAndServicesTeachNothing) {
     teach("build", minutes(5),
           [&](PodBuilder& pod) { pod.condition("DisruptionTarget", "True", reason); });
   }
+  teach("build", minutes(5),
+        [](PodBuilder& pod) { pod.condition("TerminationTarget", "True", "Preempted"); });
   for (const char* reason : {"Evicted", "OutOfcpu", "NodeLost"})
     teach("build", minutes(5), [&](PodBuilder& pod) { pod.edit().status.reason = reason; });
   teach("web", minutes(5), [](PodBuilder& pod) { pod.edit().spec.runs_to_completion = false; });
