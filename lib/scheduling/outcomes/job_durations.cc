@@ -118,10 +118,10 @@ placement::Survival JobDurations::of(const JobKinds& kinds) const {
   return job;
 }
 
+// Only real runs count here, so that no node is left to long jobs that have never come.
 placement::Survival JobDurations::ofAllJobs() const {
   const auto found = kinds_.find(kAllJobs);
-  return found == kinds_.end() ? placement::unknownJob()
-                               : found->second.history.beside(placement::unknownJob());
+  return found == kinds_.end() ? placement::Survival() : found->second.history.beside({});
 }
 
 int JobDurations::runsOf(const JobKinds& kinds) const {

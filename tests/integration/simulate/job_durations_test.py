@@ -47,7 +47,9 @@ class JobDurations(World):
 
         for name, minutes in (("lint", 2), ("compile-the-secret", 60)):
             for phase in ("Succeeded", "Failed"):
-                self.api.must("PATCH", self.start(name, "long", minutes) + "/status", {"status": {"phase": phase}}, MERGE)
+                self.api.must(
+                    "PATCH", self.start(name, "long", minutes) + "/status", {"status": {"phase": phase}}, MERGE
+                )
             self.api.must("DELETE", self.start(name, "long", minutes))
         snapshot = self.folder / "snapshot.json"
         evicted = self.start("lint", "long", 500)

@@ -182,8 +182,8 @@ TEST(DefaultSpreading, AProfilesHardDefaultConstraintFiltersNodes) {
   EXPECT_EQ(h.boundTo("p"), "na");
 }
 
-// Schedules the replicas of several Services in turn, at a quarter core each, on twenty nodes with
-// four cores. Returns the number of nodes in use.
+// Schedules the replicas of several Deployments in turn, at a quarter core each, on twenty nodes
+// with four cores. Returns the number of nodes in use.
 std::size_t nodesUsed(bool system, int services, int replicas) {
   HarnessOptions options;
   options.profile.args.edit<scheduling::PodTopologySpreadArgs>().system_defaults = system;
@@ -198,7 +198,7 @@ std::size_t nodesUsed(bool system, int services, int replicas) {
     h.scheduler->handle(service(label, {{"app", label}}));
     for (int i = 0; i < replicas; ++i) {
       const std::string pod = label + "-" + std::to_string(i);
-      h.add(makePod(pod).label("app", label).cpu("250m").memory("1Gi"));
+      h.add(makePod(pod).owner("ReplicaSet", label).label("app", label).cpu("250m").memory("1Gi"));
       h.settle();
       used.insert(h.boundTo(pod));
     }
