@@ -45,8 +45,18 @@ const auto& jobSystems() {
 }
 
 bool isDigit(char c) { return c >= '0' && c <= '9'; }
+bool isHexDigit(char c) { return isDigit(c) || (c >= 'a' && c <= 'f'); }
+bool isDigitOrConsonant(char c) {
+  return isDigit(c) ||
+         (c > 'a' && c <= 'z' && c != 'e' && c != 'i' && c != 'o' && c != 'u' && c != 'y');
+}
 bool isLetterOrDigit(char c) {
   return isDigit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+}
+
+std::string_view withoutLastDigits(std::string_view text) {
+  while (!text.empty() && isDigit(text.back())) text.remove_suffix(1);
+  return text;
 }
 
 // Returns whether the word looks like a number, a hash or random characters. Words such as "arm64"
@@ -54,15 +64,12 @@ bool isLetterOrDigit(char c) {
 bool changesWithEachRun(std::string_view word) {
   constexpr std::size_t kShortestHex = 4;  // The middle parts of a UUID have this length.
   constexpr std::size_t kShortestRandom = 5;
-  const auto has_only = [&](std::string_view alphabet) {
-    return word.find_first_not_of(alphabet) == std::string_view::npos;
-  };
   if (std::ranges::all_of(word, isDigit)) return true;
   if (word.size() < kShortestHex) return false;
-  if (has_only("0123456789abcdef")) return true;
+  if (std::ranges::all_of(word, isHexDigit)) return true;
   if (word.size() < kShortestRandom) return false;
-  if (has_only("0123456789bcdfghjklmnpqrstvwxz")) return true;
-  return std::ranges::any_of(word.substr(0, word.find_last_not_of("0123456789")), isDigit);
+  if (std::ranges::all_of(word, isDigitOrConsonant)) return true;
+  return std::ranges::any_of(withoutLastDigits(word), isDigit);
 }
 
 // Returns the words of the text that stay the same from run to run, each followed by a dash.
@@ -104,17 +111,17 @@ JobName jobNameOf(const kubeapi::Pod& pod) {
   if (owner->kind.view() != "Job")
     return {lastingWordsOf(name), lastingWordsOf(pod.meta.name.view())};
   // The name of a CronJob is known exactly, so that its own numbers count.
+  const std::string_view cron_job = withoutRun(name);
+  if (cron_job != name) return {std::string(name.substr(0, name.find('-'))), std::string(cron_job)};
   const std::string words = lastingWordsOf(name);
-  return {words.substr(0, words.find('-')),
-          withoutRun(name) == name ? words : std::string(withoutRun(name))};
+  return {words.substr(0, words.find('-')), words};
 }
 
 std::string_view withoutRun(std::string_view name) {
   constexpr std::size_t kDigitsOfRun = 8;  // CronJobs append the minutes since 1970.
-  const std::size_t end = name.find_last_not_of("0123456789");
-  const bool numbered =
-      end != std::string_view::npos && name[end] == '-' && name.size() - end > kDigitsOfRun;
-  return numbered && end > 0 ? name.substr(0, end) : name;
+  const std::string_view rest = withoutLastDigits(name);
+  const bool numbered = rest.ends_with('-') && name.size() - rest.size() >= kDigitsOfRun;
+  return numbered && rest.size() > 1 ? rest.substr(0, rest.size() - 1) : name;
 }
 
 // Source of the alphabet and the length: apimachinery util/rand, apiserver storage/names.

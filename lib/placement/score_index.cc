@@ -119,13 +119,15 @@ Choice ScoreIndex::best(NodeIndex except) const {
 BestFew ScoreIndex::bestFew(std::int64_t score) const {
   const ScoreSums sums = sumsOverAll();
   const std::size_t width = columns_.size();
+  const std::uint8_t* feasible = feasible_.data();
   BestFew best;
   for (std::size_t block = 0; block < blocks_.counts.size() && tie_column_ < width; ++block) {
     if (!best.wouldKeep(blocks_.ranges[block * width + tie_column_].highest)) continue;
     const std::size_t end = std::min((block + 1) * kBlock, feasible_.size());
     for (std::size_t node = block * kBlock; node < end; ++node) {
+      if (feasible[node] == 0) continue;
       const std::int64_t* raw = raw_.data() + node * width;
-      if (feasible_[node] != 0 && best.wouldKeep(raw[tie_column_]) && sums.of(raw) == score)
+      if (best.wouldKeep(raw[tie_column_]) && sums.of(raw) == score)
         best.offer({static_cast<NodeIndex>(node), score, raw[tie_column_]});
     }
   }
