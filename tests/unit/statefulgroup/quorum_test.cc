@@ -152,11 +152,14 @@ RC_GTEST_PROP(Budget, AllowsSeveralDisruptionsOnlyForAQuorumWithMinAvailable, ()
   const Spec spec = anySpec();
   const int voters = *rc::gen::inRange(2, 12);
   const ShardSize seen{voters, voters + *rc::gen::inRange(0, 4), *rc::gen::inRange(0, 16)};
-  const auto budget = minAvailable(spec, seen);
-  RC_ASSERT(budget >= podsForFloor(spec, seen));
+  // With gcc, RapidCheck cannot compare optional values.
+  constexpr int kNoBudget = -1;
+  const int budget = minAvailable(spec, seen).value_or(kNoBudget);
+  const int for_floor = podsForFloor(spec, seen).value_or(kNoBudget);
+  RC_ASSERT(budget >= for_floor);
   if (spec.consensus.type == ConsensusType::kQuorum &&
       spec.disruption.budget == BudgetType::kMinAvailable) {
-    RC_ASSERT(budget == podsForFloor(spec, seen));
+    RC_ASSERT(budget == for_floor);
   } else {
     RC_ASSERT(budget >= std::max({spec.replicas, seen.members, seen.pods}) - 1);
   }
