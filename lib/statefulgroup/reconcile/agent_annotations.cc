@@ -10,11 +10,11 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-// A pod that waits to be recreated needs the newest commands too: they prepare its disruption, and
-// a wrong one would block the update that corrects it. Its preStop settings belong to the pod.
+// Every pod needs the newest commands, even if it waits to be recreated or removed. They prepare
+// its disruption, so a wrong one would block it. Its preStop settings belong to the pod.
 void addNewestHooks(const Member& member, const Revision* newest, Json& changes) {
   const kubeapi::Labels& present = member.pod->meta.annotations;
-  if (newest == nullptr || !newest->hasAgentHooks() || isMetadataOnly(member.in_place) ||
+  if (newest == nullptr || !newest->hasAgentHooks() ||
       present.find(kAgentPortAnnotation) == nullptr)
     return;
   const auto settings = parseJson(present.find(kAgentAnnotation)->view());

@@ -439,6 +439,17 @@ TEST_P(HookOrdering, ARemovalDoesNotHoldUpTheDrainOfAFollower) {
   EXPECT_EQ(drain("db-1-1", 5), "follower");
 }
 
+TEST_P(HookOrdering, AMemberThatIsBeingRemovedGetsAHookThatWasAddedInTheSameEdit) {
+  const Json leave = spec["agent"]["leave"];
+  spec["agent"].erase("leave");
+  change("replicas", 3, 30);
+  agents.started.clear();
+  spec["agent"]["leave"] = leave;
+  change("replicas", 2, 30);
+  EXPECT_THAT(agents.started, ElementsAre("leave db-0-2", "leave db-1-2"));
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
 INSTANTIATE_TEST_SUITE_P(Agents, HookOrdering, ::testing::Bool(),
                          [](const auto& info) { return info.param ? "OfVersion04" : "Current"; });
 
