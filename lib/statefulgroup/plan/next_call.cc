@@ -50,10 +50,19 @@ bool skipsHealthGate(const Member& member, const Spec& spec) {
          (isOutdatedAndUnanswered(member, spec) && !hasFallenBehind(*member.pod));
 }
 
+// The gate may refuse a member that has left, and could not stop a running `leave` anyway.
+bool hasAcceptedLeave(const HookInput& input) {
+  return std::ranges::any_of(input.goal.shard.members, [&](const Member& agent) {
+    const HookCall* leave = input.calls.find(agent.replica, HookVerb::kLeave, input.goal.id);
+    return leave != nullptr && (leave->phase == HookCall::Phase::kRunning ||
+                                leave->phase == HookCall::Phase::kSucceeded);
+  });
+}
+
 NextCall nextOfHealthGate(const HookInput& input, const Spec& spec) {
   const HookGoal& goal = input.goal;
   if (spec.health_gates.mode == kubeapi::group::GateMode::kNone ||
-      skipsHealthGate(goal.member, spec))
+      skipsHealthGate(goal.member, spec) || hasAcceptedLeave(input))
     return {};
   const HookCall* gate = input.calls.find(goal.member.replica, HookVerb::kPreDisruption, goal.id);
   if (gate != nullptr && gate->slow_success_at &&

@@ -13,7 +13,8 @@
 //
 // `leave` is called only if the member is removed for good, by a scale-in or a replacement of its
 // volumes, and its shard stays. It is never called for an update, or if the whole shard is removed.
-// If no agent runs in the pod, the three steps before it are skipped. It is called in:
+// If no agent runs in the pod, the three steps before it are skipped. While it is running, or once
+// it has succeeded, `pre-disruption` is skipped. `leave` is called in:
 //   - the member's own agent, if the member is available;
 //   - an available peer, if the member is unavailable or has no agent. Without one, it waits;
 //   - a peer, too, once its own agent has failed or refused for membership.timeoutSeconds.

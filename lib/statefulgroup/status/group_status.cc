@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/claim_progress.h"
+#include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/roles.h"
 #include "statefulgroup/plan/rollout.h"
 #include "statefulgroup/plan/shard_lifecycle.h"
@@ -207,6 +208,7 @@ bool asWanted(const ObservedGroup& view) {
       const bool serves = member.inSync() || (member.available() && member.agent.deposed &&
                                               member.agent.role_reported);
       return serves && member.settled() && member.agent.join != Join::kDeferred &&
+             !hasBegunToLeave(member, view.observed.group->spec) &&
              (on_delete || !member.outdated());
     });
   });

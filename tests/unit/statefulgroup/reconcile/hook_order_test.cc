@@ -450,6 +450,26 @@ TEST_P(HookOrdering, AMemberThatIsBeingRemovedGetsAHookThatWasAddedInTheSameEdit
   EXPECT_EQ(differenceFromSpec(cluster), "");
 }
 
+TEST_P(HookOrdering, AGateThatRefusesOnceLeaveHasBegunDoesNotBlockTheScaleIn) {
+  spec["agent"]["preDisruption"] = {{"command", {"true"}}};
+  change("replicas", 3, 30);
+  take(HookVerb::kLeave, 20);
+  change("replicas", 2);
+  ASSERT_THAT(agents.started, Contains("leave db-0-2"));
+  ASSERT_THAT(agents.started, Contains("leave db-1-2"));
+  take(HookVerb::kPreDisruption, 0, false);
+  runFor(60);
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
+TEST_P(HookOrdering, AGroupIsNotReadyWhileAMemberThatIsWantedAgainStillLeaves) {
+  change("replicas", 3, 30);
+  take(HookVerb::kLeave, 100);
+  change("replicas", 2);
+  change("replicas", 3);
+  EXPECT_EQ(condition("Ready"), "False/Progressing");
+}
+
 INSTANTIATE_TEST_SUITE_P(Agents, HookOrdering, ::testing::Bool(),
                          [](const auto& info) { return info.param ? "OfVersion04" : "Current"; });
 
