@@ -280,6 +280,8 @@ bool InvariantChecker::lacksSuccessor(const std::string& pod, const SimulatedClu
   if (!hasHook(spec, "switchover") || spec["switchover"]["failurePolicy"] != "Block" ||
       podsOf(shard, before).size() < 2 || isUnanswered(object, spec))
     return false;
+  // No role probe has ever reached this member.
+  if (object.contains(kCutOff) && noteOn(object, "stowage.dev/role-term").empty()) return false;
   const auto seen = caches_.objects().find({Resource::kPods, pod});
   const bool leads =
       saysItLeads(object) && seen != caches_.objects().end() && saysItLeads(seen->second);
