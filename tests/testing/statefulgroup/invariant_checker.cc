@@ -108,6 +108,11 @@ bool saysItLeads(const Json& pod) {
          "leader";
 }
 
+// The operator cannot know the role or the term of a member that no role probe has ever reached.
+bool wasNeverProbed(const Json& pod) {
+  return pod.contains(kCutOff) && noteOn(pod, "stowage.dev/role-term").empty();
+}
+
 bool hasHook(const Json& spec, const char* field) { return spec[field]["mode"] != "None"; }
 
 bool isUnanswered(const Json& pod, const Json& spec) {
@@ -131,6 +136,7 @@ int termOf(const Json& pod) {
 }
 
 bool knowsNewestTermAlone(const std::string& pod, const SimulatedCluster& cluster) {
+  if (wasNeverProbed(*cluster.find(Resource::kPods, pod))) return false;
   const int term = termOf(*cluster.find(Resource::kPods, pod));
   const auto others = podsOf(placeOf(pod).first, cluster);
   return term > 0 && std::none_of(others.begin(), others.end(), [&](const std::string& other) {
@@ -280,8 +286,7 @@ bool InvariantChecker::lacksSuccessor(const std::string& pod, const SimulatedClu
   if (!hasHook(spec, "switchover") || spec["switchover"]["failurePolicy"] != "Block" ||
       podsOf(shard, before).size() < 2 || isUnanswered(object, spec))
     return false;
-  // No role probe has ever reached this member.
-  if (object.contains(kCutOff) && noteOn(object, "stowage.dev/role-term").empty()) return false;
+  if (wasNeverProbed(object)) return false;
   const auto seen = caches_.objects().find({Resource::kPods, pod});
   const bool leads =
       saysItLeads(object) && seen != caches_.objects().end() && saysItLeads(seen->second);
@@ -344,6 +349,7 @@ void InvariantChecker::judgeLeaders(const SimulatedCluster& cluster, const Json&
         wantedIn(group["spec"], shard).empty())
       continue;
     bool led = false;
+    bool may_lead = false;
     bool switches = false;
     for (const std::string& name : podsOf(shard, cluster)) {
       const Json& other = *cluster.find(Resource::kPods, name);
@@ -351,11 +357,13 @@ void InvariantChecker::judgeLeaders(const SimulatedCluster& cluster, const Json&
       const bool leads =
           isTerminatingObject(other) ? saysItLeads(other) : labelledAs(other) == "leader";
       led = led || (leads && readyCondition(other));
+      may_lead = may_lead || (wasNeverProbed(other) && readyCondition(other));
       switches = switches || !noteOn(other, "stowage.dev/switchover").empty();
     }
     if (led) awaiting_first_leader_.erase(std::stoi(shard));
     const bool is_added = awaiting_first_leader_.contains(std::stoi(shard));
-    if (!led && (isTrue(group, "Ready") || (isTrue(group, "Available") && !switches && !is_added)))
+    if (!led && !may_lead &&
+        (isTrue(group, "Ready") || (isTrue(group, "Available") && !switches && !is_added)))
       violated("I15 shard " + shard + " has no leader, and the status does not say so");
   }
 }
@@ -399,7 +407,7 @@ bool InvariantChecker::isOnSilentNode(const std::string& pod,
 // - I1, I2: an available pod is deleted only if enough other pods of its shard are available and
 //   none is terminating.
 // - I3: unavailable pods are also deleted one at a time. A pod is never deleted while it is the
-//   only member that knows the latest election term.
+//   only member that knows the latest election term, unless it has left the consensus.
 // - I8: a member leaves the consensus before it is removed, and enough other members remain.
 void InvariantChecker::findFaults(const std::string& pod, const SimulatedCluster& before,
                                   const Json& spec, Faults& faults) const {
@@ -424,7 +432,8 @@ void InvariantChecker::findFaults(const std::string& pod, const SimulatedCluster
         isBeingRestarted(*before.find(Resource::kPods, other)))
       faults.push_back(both + " is being restarted");
   }
-  if (!serves && !leaves && wantedIn(spec, shard).size() > 1 && knowsNewestTermAlone(pod, before))
+  if (!serves && !leaves && !hasBeenLetGo(pod, before) && wantedIn(spec, shard).size() > 1 &&
+      knowsNewestTermAlone(pod, before))
     faults.push_back("I3 " + pod + " alone knows the newest term");
   if (!serves && !leaves) return;
   if (serves && lacksSuccessor(pod, before, spec))
