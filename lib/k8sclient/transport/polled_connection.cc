@@ -111,8 +111,21 @@ Io PolledConnection::fail(std::string error) {
   return Io::kFailed;
 }
 
-std::ptrdiff_t PolledConnection::rawRead(char* to, std::size_t size) const {
-  return ::recv(fd_, to, size, 0);
+std::ptrdiff_t PolledConnection::rawRead(char* to, std::size_t size) {
+  if (unread_.empty()) {
+    const std::ptrdiff_t received = ::recv(fd_, buffer_.data(), buffer_.size(), 0);
+    if (received <= 0) return received;
+    unread_ = {buffer_.data(), static_cast<std::size_t>(received)};
+  }
+  const std::size_t count = unread_.copy(to, size);
+  unread_.remove_prefix(count);
+  return static_cast<std::ptrdiff_t>(count);
+}
+
+bool PolledConnection::hasInput() const {
+  char byte = 0;
+  return !unread_.empty() || ::recv(fd_, &byte, 1, MSG_PEEK | MSG_DONTWAIT) >= 0 ||
+         (errno != EAGAIN && errno != EINTR);
 }
 
 std::ptrdiff_t PolledConnection::rawWrite(const char* from, std::size_t size) {
@@ -122,13 +135,15 @@ std::ptrdiff_t PolledConnection::rawWrite(const char* from, std::size_t size) {
 }
 
 Io PolledConnection::wait(short events) {
+  const bool has_arrived = events == POLLIN && !unread_.empty();
   for (;;) {
     std::array<pollfd, 2> fds{{{fd_, events, 0}, {wake_fd_, POLLIN, 0}}};
-    const int ready = ::poll(fds.data(), fds.size(), millisecondsUntil(deadline_));
+    const int ready =
+        has_arrived ? 0 : ::poll(fds.data(), fds.size(), millisecondsUntil(deadline_));
     if (woken()) return Io::kWoken;
     if (ready < 0 && errno != EINTR) return fail(std::strerror(errno));
-    if (ready > 0 && fds[0].revents != 0) return socketNow() < deadline_ ? Io::kDone : Io::kTimeout;
     if (socketNow() >= deadline_) return Io::kTimeout;
+    if (has_arrived || fds[0].revents != 0) return Io::kDone;
   }
 }
 
@@ -286,9 +301,7 @@ Io PolledConnection::read(std::string& to) {
 }
 
 bool PolledConnection::idleAndOpen() {
-  char byte = 0;
-  const bool nothing_came =
-      ::recv(fd_, &byte, 1, MSG_PEEK | MSG_DONTWAIT) < 0 && (errno == EAGAIN || errno == EINTR);
+  const bool nothing_came = !hasInput();
   if (ssl_ == nullptr) return nothing_came;
   if (nothing_came && SSL_has_pending(ssl_) == 0) return true;
   // Reads the available records one at a time: session tickets are allowed. An unexpected answer or
@@ -297,10 +310,11 @@ bool PolledConnection::idleAndOpen() {
   bool more = true;
   for (int records = 0; silent && more; ++records) {
     clearTlsErrors();
+    char byte = 0;
     const int result = SSL_peek(ssl_, &byte, 1);
     silent = result <= 0 && SSL_get_error(ssl_, result) == SSL_ERROR_WANT_READ &&
              records < kMaxIdleRecords;
-    more = ::recv(fd_, &byte, 1, MSG_PEEK | MSG_DONTWAIT) >= 0;
+    more = hasInput();
   }
   if (!silent) peer_closed_ = true;
   clearTlsErrors();

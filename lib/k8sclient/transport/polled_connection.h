@@ -4,6 +4,7 @@
 // Thread safety: one thread may use it at a time. Any thread may call wake().
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -62,7 +63,9 @@ class PolledConnection {
   // Handles an OpenSSL `result` <= 0. Returns kDone if the OpenSSL call should be repeated.
   Io afterTls(int result, const char* what);
   Io fail(std::string error);
-  std::ptrdiff_t rawRead(char* to, std::size_t size) const;
+  // Returns true if bytes have arrived, or if the connection has ended. Never waits.
+  [[nodiscard]] bool hasInput() const;
+  std::ptrdiff_t rawRead(char* to, std::size_t size);
   std::ptrdiff_t rawWrite(const char* from, std::size_t size);
   void closeSocket();
   friend struct SocketBio;
@@ -75,6 +78,10 @@ class PolledConnection {
   std::uint64_t bytes_out_ = 0;
   bool peer_closed_ = false;
   std::string error_;
+  // OpenSSL reads the header and the body of each record separately, and a watch event has about
+  // three records. This buffer receives them all in one system call.
+  std::array<char, 32 << 10> buffer_;
+  std::string_view unread_;  // A part of buffer_.
 };
 
 }  // namespace stowage::k8sclient

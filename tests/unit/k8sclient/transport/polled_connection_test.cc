@@ -135,5 +135,27 @@ TEST_F(PolledConnectionTest, AnIdleConnectionIsNotReusedAfterTooManyKeyUpdates) 
   EXPECT_LT(updates_, 200);
 }
 
+// One system call receives both records, so the socket is empty while the second is unread.
+TEST_F(PolledConnectionTest, ARecordThatArrivedWithAnEarlierOneIsNotOverlooked) {
+  connect(0, [](SSL* server) {
+    SSL_write(server, "x", 1);
+    SSL_write(server, "y", 1);
+  });
+  std::string data;
+  EXPECT_EQ(connection_.read(data), Io::kDone);
+  EXPECT_EQ(connection_.read(data), Io::kDone);
+  EXPECT_EQ(data, "xy");
+}
+
+TEST_F(PolledConnectionTest, AConnectionWithAReceivedButUnreadRecordIsNotIdle) {
+  connect(0, [](SSL* server) {
+    SSL_write(server, "x", 1);
+    SSL_write(server, "y", 1);
+  });
+  std::string data;
+  EXPECT_EQ(connection_.read(data), Io::kDone);
+  EXPECT_FALSE(connection_.idleAndOpen());
+}
+
 }  // namespace
 }  // namespace stowage::k8sclient
