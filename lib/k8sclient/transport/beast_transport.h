@@ -6,7 +6,8 @@
 // A write whose bytes may have left is never sent again: when a pooled connection turns out dead
 // before the first byte left, a fresh one is used; after that it is an error of Phase::kSent.
 // A GET is tried once more when its pooled connection ends before any byte of the answer.
-// TLS sessions are resumed within a transport, that is within one generation of credentials.
+// TLS sessions are resumed within a transport, that is within one generation of credentials,
+// unless the client has a certificate.
 #pragma once
 
 #include <memory>

@@ -13,6 +13,9 @@ base::Result<std::unique_ptr<TlsClient>> TlsClient::make(const Endpoint& endpoin
   if (client->context_ == nullptr) return base::fail(base::Code::kInternal, "no TLS context");
   const base::Status status = client->identity_->apply(client->context_);
   if (!status.ok()) return base::fail(status);
+  // Some proxies in front of API servers forget the client's certificate when a session is resumed.
+  if (!endpoint.client_cert_pem.empty())
+    SSL_CTX_set_session_cache_mode(client->context_, SSL_SESS_CACHE_OFF);
   return client;
 }
 

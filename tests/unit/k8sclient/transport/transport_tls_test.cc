@@ -217,7 +217,7 @@ TEST(DefaultTransportsTest, BothTransportsReachAnIpv6Server) {
   }
 }
 
-TEST(FastLaneTest, ANewConnectionResumesTheTlsSession) {
+TEST(FastLaneTest, ANewConnectionResumesTheTlsSessionUnlessTheClientHasACertificate) {
   const TestAuthority ca;
   testing::ServerOptions options;
   options.tls = ca.server({"127.0.0.1"});
@@ -237,6 +237,17 @@ TEST(FastLaneTest, ANewConnectionResumesTheTlsSession) {
   EXPECT_EQ(server.connectionCount(), 3);
   EXPECT_FALSE(server.requests().at(0).tls_resumed);
   EXPECT_TRUE(server.requests().at(2).tls_resumed);
+
+  // A proxy might treat a resumed session as anonymous.
+  const testing::TestCertificate me = ca.client("system:stowage", "operators");
+  endpoint.client_cert_pem = me.cert_pem;
+  endpoint.client_key_pem = me.key_pem;
+  transport = defaultTransports().fast(endpoint);
+  ASSERT_TRUE(transport);
+  for (int i = 0; i < 3; ++i) {
+    ASSERT_TRUE((*transport)->send(getRequest("/"), std::chrono::seconds(20), {}));
+    EXPECT_FALSE(server.requests().back().tls_resumed);
+  }
 }
 
 }  // namespace stowage::k8sclient
