@@ -87,5 +87,16 @@ TEST(Symbol, SurvivesInterningAndDroppingFromManyThreads) {
   EXPECT_EQ(Symbol::liveCount(), before);
 }
 
+TEST(Symbol, StaysTheSameWhileManyOthersComeAndGo) {
+  constexpr int kTexts = 20'000;
+  const std::size_t before = Symbol::liveCount();
+  std::vector<Symbol> kept;
+  kept.reserve(kTexts);
+  for (int i = 0; i < kTexts; ++i) kept.emplace_back("many-" + std::to_string(i));
+  for (int i = 0; i < kTexts; i += 2) kept[i] = Symbol();
+  EXPECT_EQ(Symbol::liveCount(), before + kTexts / 2);
+  for (int i = 1; i < kTexts; i += 2) ASSERT_EQ(kept[i], Symbol("many-" + std::to_string(i)));
+}
+
 }  // namespace
 }  // namespace stowage::base
