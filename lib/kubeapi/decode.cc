@@ -6,8 +6,10 @@
 
 #include <fmt/format.h>
 
+#include <type_traits>
 #include <utility>
 
+#include "kubeapi/decode/known_specs.h"
 #include "kubeapi/decoders.h"
 #include "kubeapi/json_scan.h"
 #include "kubeapi/kept_annotations.h"
@@ -118,13 +120,22 @@ base::Status decodeMetaOnly(JsonElement element, ObjectMeta& out) {
   return reading.status();
 }
 
+// If `earlier` is given, the element lacks its spec, which is taken from that version of the pod.
 template <typename T>
-base::Result<std::shared_ptr<const T>> decodeElement(JsonElement element) {
+base::Result<std::shared_ptr<const T>> decodeElement(JsonElement element,
+                                                     const Pod* earlier = nullptr) {
   auto object = std::make_shared<T>();
   JsonReading reading;
   decodeInto(reading, element, *object);
   if (!reading.ok()) return base::fail(reading.status());
   if (object->meta.name.empty()) return base::fail(base::invalid("metadata.name: required"));
+  if constexpr (std::is_same_v<T, Pod>) {
+    if (earlier == nullptr) return object;
+    if (object->meta.uid.empty() || object->meta.uid != earlier->meta.uid ||
+        object->meta.generation != earlier->meta.generation)
+      return base::fail(base::invalid("another pod, or another generation"));
+    object->spec = earlier->spec;
+  }
   return object;
 }
 
@@ -147,6 +158,7 @@ bool keepHoldings(ResourceClaim& claim) {
 template <typename T>
 struct Decoder<T>::State {
   Parser parser;
+  KnownSpecs known_specs;  // Only pods use it.
 
   base::Result<std::shared_ptr<const T>> decode(std::string_view text, std::size_t spare) {
     const auto element = parser.parseObject(text, spare);
@@ -218,7 +230,7 @@ struct Decoder<T>::State {
 
   // Decodes a well-formed ADDED, MODIFIED or DELETED event in one pass, which covers nearly every
   // line. Returns false if the line needs the slower, general path.
-  bool decodeSoundChange(std::string_view line, Event& event) {
+  bool decodeSoundChange(std::string_view line, Event& event, const Pod* earlier = nullptr) {
     const auto root = parser.parse(line, 0);
     simdjson::dom::object members;
     if (!root || root->get(members) != simdjson::SUCCESS || members.size() != 2) return false;
@@ -229,12 +241,25 @@ struct Decoder<T>::State {
       return false;
     const auto change = changeOf(type);
     if (!change) return false;
-    auto object = decodeElement<T>(element);
+    auto object = decodeElement<T>(element, earlier);
     if (!object) return false;
     event.type = *change;
     event.resource_version = (*object)->meta.resource_version;
     event.object = std::move(*object);
     return true;
+  }
+
+  // Works like decodeSoundChange(), but does not decode the same spec of a pod again.
+  bool decodeChange(std::string_view line, Event& event) {
+    if constexpr (std::is_same_v<T, Pod>) {
+      const PodPtr earlier = known_specs.find(line);
+      const bool decoded =
+          (earlier != nullptr && decodeSoundChange(known_specs.rest(), event, earlier.get())) ||
+          decodeSoundChange(line, event);
+      known_specs.remember(event.type == EventType::kDeleted ? nullptr : event.object);
+      return decoded;
+    }
+    return decodeSoundChange(line, event);
   }
 
   static std::optional<EventType> changeOf(std::string_view type) {
@@ -299,7 +324,7 @@ auto Decoder<T>::list(std::string_view json) -> base::Result<List> {
 template <typename T>
 auto Decoder<T>::event(std::string_view line) -> base::Result<Event> {
   Event event;
-  if (state_->decodeSoundChange(line, event)) return event;
+  if (state_->decodeChange(line, event)) return event;
   std::string type;
   std::string_view object;
   JsonScan scan(line);
