@@ -25,6 +25,13 @@ class BoundedQueue {
   // Waits until there is a free place or `stop`. Returns false, and leaves the value unsent, when
   // stopped or closed.
   bool push(T value, const std::stop_token& stop) {
+    return push(std::move(value), stop, [](std::size_t) { return true; });
+  }
+
+  // Works like push(), but wakes a waiting consumer only if the queue is full or `wakes(size)`
+  // returns true. That function runs under the queue's lock, after the value was added.
+  template <typename Wakes>
+  bool push(T value, const std::stop_token& stop, const Wakes& wakes) {
     MutexLock lock(mutex_);
     const auto ready = [&]() REQUIRES(mutex_) { return closed_ || items_.size() < capacity_; };
     if (!ready()) {
@@ -33,7 +40,7 @@ class BoundedQueue {
       --waiting_producers_;
     }
     if (!putLocked(std::move(value))) return false;
-    const bool wake = waiting_consumers_ > 0;
+    const bool wake = waiting_consumers_ > 0 && (!ready() || wakes(items_.size()));
     lock.unlock();
     if (wake) not_empty_.notifyOne();
     return true;

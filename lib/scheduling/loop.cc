@@ -12,6 +12,19 @@ using base::SteadyTime;
 constexpr int kDecisionsInARow = 64;
 // The gauges are refreshed about as often as Prometheus scrapes them.
 constexpr base::Duration kPackingPeriod = std::chrono::seconds(15);
+// The next pod's decision must first apply the inputs that have not woken the loop, so few may
+// wait.
+constexpr std::size_t kMaxDelayedInputs = 16;
+
+// Returns true for the updates by which kubelets report a pod's progress. They are most of the
+// input, and lead to no action unless a pod is waiting.
+bool isProgressOfPod(const SchedulerInput& input) {
+  static const Symbol resize_pending("PodResizePending");
+  const auto* change = std::get_if<PodChange>(std::get_if<ResourceChange>(&input));
+  return change != nullptr && change->before != nullptr && change->after != nullptr &&
+         !change->after->spec.node_name.empty() && !change->after->meta.deletion_time &&
+         kubeapi::findCondition(change->after->status.conditions, resize_pending) == nullptr;
+}
 
 template <typename... Handlers>
 struct Overloaded : Handlers... {
@@ -33,7 +46,10 @@ SchedulingLoop::SchedulingLoop(Scheduler& scheduler, base::Clock& clock, base::M
       times_(metrics, clock) {}
 
 bool SchedulingLoop::push(SchedulerInput input, const std::stop_token& stop) {
-  return inbox_.push(std::move(input), stop);
+  const bool is_progress = isProgressOfPod(input);
+  return inbox_.push(std::move(input), stop, [&](std::size_t size) {
+    return !is_progress || has_waiting_pods_ || size > kMaxDelayedInputs;
+  });
 }
 
 bool SchedulingLoop::tryPush(SchedulerInput input) { return inbox_.tryPush(std::move(input)); }
@@ -107,6 +123,9 @@ std::size_t SchedulingLoop::run(const std::stop_token& stop) {
       packing_due_ = now + kPackingPeriod;
     }
     if (may_decide && !stop.stop_requested() && decideUntilInput()) continue;
+    const QueueCounts queued = scheduler_.queueCounts();
+    has_waiting_pods_ =
+        scheduler_.assumedPods() + queued.active + queued.backoff + queued.unschedulable > 0;
     if (const auto input = inbox_.pop(stop, wakeAt())) {
       times_.measure(*input, [&] { apply(*input); });
     }

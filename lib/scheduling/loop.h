@@ -35,7 +35,8 @@ class SchedulingLoop {
   SchedulingLoop& operator=(const SchedulingLoop&) = delete;
 
   // Queues the input, and waits while the inbox is full. Returns false and drops the input if
-  // `stop` is requested or the loop has ended.
+  // `stop` is requested or the loop has ended. While no pod is waiting, the update of a bound pod
+  // does not wake the loop. It is applied before the next input, or within longest_sleep.
   bool push(SchedulerInput input, const std::stop_token& stop);
 
   // Works like push(), but returns false instead of waiting if the inbox is full.
@@ -73,6 +74,7 @@ class SchedulingLoop {
   std::atomic<bool> deciding_{false};
   std::atomic<bool> synced_{false};
   std::atomic<bool> running_{false};
+  std::atomic<bool> has_waiting_pods_{true};  // As of the last time that the loop went to sleep.
   // This is in steady-clock nanoseconds, or 0 before run().
   std::atomic<std::int64_t> last_beat_{0};
 };

@@ -174,5 +174,21 @@ TEST(BoundedQueue, NoValueIsLostOrDuplicatedWithManyThreads) {
   EXPECT_EQ(all, expected);
 }
 
+TEST(BoundedQueue, AProducerThatWakesNobodyIsNotBlockedByAFullQueue) {
+  constexpr int kValues = 1000;
+  BoundedQueue<int> queue(4);
+  std::vector<int> taken;
+  std::jthread consumer([&] {
+    while (const auto value = queue.pop({})) taken.push_back(*value);
+  });
+  for (int i = 0; i < kValues; ++i)
+    EXPECT_TRUE(queue.push(i, {}, [](std::size_t) { return false; }));
+  queue.close();
+  consumer.join();
+  std::vector<int> expected(kValues);
+  std::iota(expected.begin(), expected.end(), 0);
+  EXPECT_EQ(taken, expected);
+}
+
 }  // namespace
 }  // namespace stowage::base

@@ -54,10 +54,10 @@ class LoopTest : public ::testing::Test {
                                              clock_, base::nullMetricSink());
     makeLoop(20ms);
   }
-  void makeLoop(base::Duration stop_grace) {
+  void makeLoop(base::Duration stop_grace, base::Duration longest_sleep = 10ms) {
     LoopOptions options;
     options.inbox_capacity = 16;
-    options.longest_sleep = 10ms;
+    options.longest_sleep = longest_sleep;
     options.stop_grace = stop_grace;
     loop_ = std::make_unique<SchedulingLoop>(*scheduler_, clock_, base::nullMetricSink(), options);
   }
@@ -216,6 +216,38 @@ TEST_F(LoopTest, ManyThreadsMayPushAtOnce) {
     }
   }
   EXPECT_TRUE(binder_.waitFor(200));
+}
+
+// The loop would sleep for an hour, and the updates fill its inbox several times.
+TEST_F(LoopTest, TheNextDecisionSeesUpdatesThatHaveNotWokenTheLoop) {
+  makeLoop(20ms, 1h);
+  start();
+  loop_->setDeciding(true);
+  push(NodeChange{nullptr, makeNode("n1").cpu("4").memory("8Gi")});
+  const kubeapi::PodPtr large = makePod("runs").node("n1").cpu("4");
+  push(PodChange{nullptr, large});
+  push(CachesSynced{});
+  for (int i = 0; i < 100; ++i) push(PodChange{large, large});
+  push(PodChange{large, makePod("runs").node("n1").cpu("1")});
+  push(PodChange{nullptr, makePod("new").cpu("2")});
+  EXPECT_TRUE(binder_.waitFor(1));
+}
+
+TEST_F(LoopTest, TheUpdateOfABoundPodWakesTheLoopWhileAnotherPodWaits) {
+  makeLoop(20ms, 1h);
+  const kubeapi::PodPtr large = makePod("runs").node("n1").cpu("4");
+  push(NodeChange{nullptr, makeNode("n1").cpu("4").memory("8Gi")});
+  push(PodChange{nullptr, large});
+  push(PodChange{nullptr, makePod("waits").cpu("2")});
+  push(CachesSynced{});
+  loop_->setDeciding(true);
+  start();
+  const auto unschedulable = [](Scheduler& scheduler) {
+    return scheduler.queueCounts().unschedulable;
+  };
+  while (inspect<std::size_t>(unschedulable) == 0) std::this_thread::yield();
+  push(PodChange{large, makePod("runs").node("n1").cpu("1")});
+  EXPECT_TRUE(binder_.waitFor(1));
 }
 
 }  // namespace
