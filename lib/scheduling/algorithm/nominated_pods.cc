@@ -43,12 +43,41 @@ FilterResult checkHeldDevices(ProfileRunner& profile, const Attempt& attempt) {
   return {};
 }
 
-// Runs the filters with the blocking reservations on the node. If there are none, it runs no filter
-// and reports a fit.
+std::vector<const Reservation*> blockingAmong(const ClusterView& view, const kubeapi::Pod& pod,
+                                              const Gang* gang,
+                                              const std::vector<Reservation>& on_node) {
+  const bool returns = !on_node.empty() && !view.nominator.holds().empty() &&
+                       view.vacancies != nullptr &&
+                       view.vacancies->has(pod, on_node.front().node, view.clock.now());
+  const bool has_own =
+      returns || view.has_reservation ||
+      std::ranges::any_of(on_node, [&](const Reservation& each) { return each.isFor(pod); });
+  std::vector<const Reservation*> blocking;
+  for (const Reservation& other : on_node) {
+    if (other.highestBlockedPriority() < pod.spec.priority || other.isFor(pod)) continue;
+    if (has_own && other.precedence().yields_to_other_kinds) continue;
+    if (const GangHold* hold = view.nominator.holdOf(other); hold != nullptr && gang != nullptr) {
+      if (gang->key == hold->gang) continue;
+      if (other.pod->spec.priority == pod.spec.priority &&
+          goesBefore(view.nominator, *gang, *hold, on_node))
+        continue;
+    }
+    blocking.push_back(&other);
+  }
+  return blocking;
+}
+
+const Gang* gangOf(const ClusterView& view, const Attempt& attempt) {
+  if (attempt.gang != nullptr && attempt.gang->gang != nullptr) return attempt.gang->gang;
+  return view.nominator.holds().empty() ? nullptr : view.cache.gangs().of(attempt.pod.meta.uid);
+}
+
+// Runs the filters with the blocking reservations `before` on the node. If there are none, it runs
+// no filter and reports a fit.
 FilterResult checkBesideNominated(const ClusterView& view, ProfileRunner& profile,
                                   const Attempt& attempt, NodeIndex node,
+                                  std::span<const Reservation* const> before,
                                   const ResourceCheck* resources = nullptr) {
-  const auto before = blockingReservations(view, attempt, view.cache.nodeAt(node).name);
   if (before.empty()) return {};
   if (resources != nullptr && resources->applies()) {
     const NodeFilterResult now{node, profile.search().checkNow(attempt, node)};
@@ -71,34 +100,12 @@ FilterResult checkBesideNominated(const ClusterView& view, ProfileRunner& profil
 std::vector<const Reservation*> blockingReservations(const ClusterView& view,
                                                      const kubeapi::Pod& pod, const Gang* gang,
                                                      const Symbol& node) {
-  const std::vector<Reservation>& on_node = view.nominator.on(node);
-  const bool returns = !view.nominator.holds().empty() && view.vacancies != nullptr &&
-                       view.vacancies->has(pod, node, view.clock.now());
-  const bool has_own =
-      returns || view.has_reservation ||
-      std::ranges::any_of(on_node, [&](const Reservation& each) { return each.isFor(pod); });
-  std::vector<const Reservation*> blocking;
-  for (const Reservation& other : on_node) {
-    if (other.highestBlockedPriority() < pod.spec.priority || other.isFor(pod)) continue;
-    if (has_own && other.precedence().yields_to_other_kinds) continue;
-    if (const GangHold* hold = view.nominator.holdOf(other); hold != nullptr && gang != nullptr) {
-      if (gang->key == hold->gang) continue;
-      if (other.pod->spec.priority == pod.spec.priority &&
-          goesBefore(view.nominator, *gang, *hold, on_node))
-        continue;
-    }
-    blocking.push_back(&other);
-  }
-  return blocking;
+  return blockingAmong(view, pod, gang, view.nominator.on(node));
 }
 
 std::vector<const Reservation*> blockingReservations(const ClusterView& view,
                                                      const Attempt& attempt, const Symbol& node) {
-  const bool in_trial = attempt.gang != nullptr && attempt.gang->gang != nullptr;
-  const Gang* gang = in_trial                         ? attempt.gang->gang
-                     : view.nominator.holds().empty() ? nullptr
-                                                      : view.cache.gangs().of(attempt.pod.meta.uid);
-  return blockingReservations(view, attempt.pod, gang, node);
+  return blockingReservations(view, attempt.pod, gangOf(view, attempt), node);
 }
 
 std::string heldRoomText(const GangHold& hold) {
@@ -127,7 +134,8 @@ const GangHold* holdThatBlocks(const ClusterView& view, ProfileRunner& profile,
 FilterResult checkWithNominated(const ClusterView& view, ProfileRunner& profile,
                                 const Attempt& attempt, NodeIndex node) {
   if (!view.nominator.empty()) {
-    const FilterResult beside = checkBesideNominated(view, profile, attempt, node);
+    const auto before = blockingReservations(view, attempt, view.cache.nodeAt(node).name);
+    const FilterResult beside = checkBesideNominated(view, profile, attempt, node, before);
     if (beside.fit != Fit::kFits) return beside;
   }
   return profile.search().checkNow(attempt, node);
@@ -137,15 +145,21 @@ std::vector<NodeFilterResult> blockedByNominations(const ClusterView& view, Prof
                                                    const Attempt& attempt) {
   std::vector<NodeFilterResult> blocked;
   if (view.nominator.nodes().empty()) return blocked;
+  // Sorting the nodes first lets the checks read the columns of the cluster's state in order.
+  std::vector<std::pair<NodeIndex, const std::vector<Reservation>*>> nodes;
+  nodes.reserve(view.nominator.nodes().size());
+  for (const auto& [name, on_node] : view.nominator.nodes())
+    nodes.emplace_back(view.cache.state().findNode(name), &on_node);
+  std::ranges::sort(nodes, {}, [](const auto& each) { return each.first; });
   const ResourceCheck resources(view.cache, profile, attempt);
-  for (const auto& [name, nominated] : view.nominator.nodes()) {
-    const NodeIndex node = view.cache.state().findNode(name);
+  const Gang* gang = gangOf(view, attempt);
+  for (const auto& [node, on_node] : nodes) {
     if (node == placement::kNoNode) continue;
-    const FilterResult beside = checkBesideNominated(view, profile, attempt, node, &resources);
+    const auto before = blockingAmong(view, attempt.pod, gang, *on_node);
+    const FilterResult beside =
+        checkBesideNominated(view, profile, attempt, node, before, &resources);
     if (beside.fit != Fit::kFits) blocked.push_back({node, beside});
   }
-  std::sort(blocked.begin(), blocked.end(),
-            [](const NodeFilterResult& a, const NodeFilterResult& b) { return a.node < b.node; });
   return blocked;
 }
 
@@ -159,9 +173,14 @@ bool fitsOnNode(const ClusterView& view, ProfileRunner& profile, const Attempt& 
 bool fitsOnAnyNode(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt) {
   const bool rejected = profile.search().preFilter(attempt).has_value();
   profile.search().endDecision();
-  return !rejected && !profile.search()
-                           .feasibleNodes(attempt, blockedByNominations(view, profile, attempt))
-                           .empty();
+  if (rejected) return false;
+  // Reservations matter only on the nodes where the pod would otherwise fit.
+  const auto feasible = profile.search().feasibleNodes(attempt, {});
+  const ResourceCheck resources(view.cache, profile, attempt);
+  return std::ranges::any_of(feasible, [&](NodeIndex node) {
+    const auto before = blockingReservations(view, attempt, view.cache.nodeAt(node).name);
+    return checkBesideNominated(view, profile, attempt, node, before, &resources).fit == Fit::kFits;
+  });
 }
 
 FilterFacts factsWithNominated(const ClusterView& view, ProfileRunner& profile,
