@@ -78,6 +78,8 @@ void EmulatedVersion::look(const std::stop_token& stop) {
   k8sclient::CallOptions options;
   options.timeout = kVersionTimeout;
   options.honour_retry_after = false;
+  // Each request opens a connection. That costs less with this transport.
+  options.lane = k8sclient::CallOptions::Lane::kFast;
   const auto answer = api_.get("/version", options, stop);
   if (stop.stop_requested()) return;
   if (!answer) {
