@@ -27,11 +27,15 @@ PodPtr KnownSpecs::find(std::string_view line) {
   const std::string_view spec = textBefore(line.substr(metadata.size()), R"(},"status":{)");
   const std::string_view status = line.substr(metadata.size() + spec.size());
   if (status.empty()) return nullptr;
-  hash_ = std::hash<std::string_view>()(spec);
+  const std::string_view kept = textBefore(metadata, R"(,"managedFields":[)");
+  const std::string_view managers = metadata.substr(kept.size());
+  // PodSpec::created_with_node depends on the managed fields, so what decides it joins the hash.
+  const bool owns_node = textBefore(managers, R"("f:nodeName")").size() < managers.size();
+  hash_ = std::hash<std::string_view>()(spec) + (managers.empty() ? 0 : 1) + (owns_node ? 1 : 0);
   slots_.resize(kSlotsOfSpecs);
   const Slot& slot = slots_[hash_ % kSlotsOfSpecs];
   if (slot.hash != hash_) return nullptr;
-  rest_.assign(textBefore(metadata, R"(,"managedFields":[)")).append(status);
+  rest_.assign(kept).append(status);
   return slot.pod.lock();
 }
 

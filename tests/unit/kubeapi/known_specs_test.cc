@@ -88,8 +88,16 @@ TEST_F(KnownSpecsTest, ARemovedGateABindingAndAResizeAreSeenEvenWithTheSameGener
 TEST_F(KnownSpecsTest, AnotherPodWithTheSameSpecIsDecodedInFull) {
   EXPECT_EQ(decode(line_).spec.created_with_node, true);
   line_.meta = R"("name":"a","uid":"u2","generation":1)";
+  line_.managers = R"(,"managedFields":[{"fieldsV1":{"f:other":{"f:nodeName":{}}}}])";
+  EXPECT_EQ(decode(line_).spec.created_with_node, false);
+}
+
+TEST_F(KnownSpecsTest, AChangeOfWhoManagesTheNodeNameIsSeen) {
+  EXPECT_EQ(decode(line_).spec.created_with_node, true);
   line_.managers = R"(,"managedFields":[{"fieldsV1":{}}])";
   EXPECT_EQ(decode(line_).spec.created_with_node, false);
+  line_.managers.clear();
+  EXPECT_EQ(decode(line_).spec.created_with_node, std::nullopt);
 }
 
 TEST_F(KnownSpecsTest, MetadataWithSortedKeysOrWithoutManagedFieldsIsRead) {
