@@ -37,7 +37,8 @@ bench-cluster: check-deps check-go ## compare Stowage with kube-scheduler, or wi
 	$(NINJA) -C build/release stowage-scheduler
 	$(CONTROLPLANE) build etcd kube-apiserver kubectl kube-scheduler
 	source scripts/lib/common.sh; require_go
-	(cd tests/controlplane && go test ./load && go build -o $(CURDIR)/build/release/bench-load ./load)
+	(cd tests/controlplane && exec_go_build -o $(CURDIR)/build/release/bench-load ./load)
+	(cd tests/controlplane && CGO_ENABLED=0 go test -gcflags=all=-dwarf=false ./load)
 	bench/cluster/run.py
 
 bench-waiting: check-deps check-go ## measure how soon a new pod is bound while 10,000 other pods wait: NODES WAITING KINDS ROUNDS

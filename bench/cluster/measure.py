@@ -29,10 +29,16 @@ class Process:
         return self.cpu()
 
     def peak_rss_mb(self):
+        return self.status_mb("VmHWM")
+
+    def rss_mb(self):
+        return self.status_mb("VmRSS")
+
+    def status_mb(self, field):
         for line in (self.proc / "status").read_text(encoding="utf-8").splitlines():
-            if line.startswith("VmHWM:"):
+            if line.startswith(f"{field}:"):
                 return int(line.split()[1]) / 1024
-        raise OSError("no VmHWM")
+        raise OSError(f"no {field}")
 
 
 def machine(root):

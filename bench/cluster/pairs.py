@@ -13,6 +13,7 @@ COLUMNS = [
     ("cpu_ms_per_pod", "CPU ms/pod", 3),
     ("arrival_cpu_ms_per_pod", "CPU ms/pod at rate", 3),
     ("rss_mb", "peak RSS MB", 1),
+    ("p99_ms", "p99 ms", 1),
 ]
 
 

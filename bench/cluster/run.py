@@ -6,14 +6,14 @@ Started by `make bench-cluster`.
 Every run gets a fresh API server with fake nodes and pending pods, then a scheduler is started and binds them; then
 more pods come at a fixed rate. The two schedulers take turns. Settings are environment variables:
   NODES      nodes (default 1000); several sizes: "1000 5000"
-  PODS       pods that wait at the start (default 5000; preemption: half the nodes)
-  WORKLOADS  of: plain spread anti-affinity mixed preemption (default: all)
+  PODS       pods that wait at the start (default 5000; preemption: half the nodes; jobs: 60, which only warm up)
+  WORKLOADS  of: jobs plain spread anti-affinity mixed preemption (default: all)
   FILL       small pods that are on each node before (default 0)
   SIDES      of: kube-scheduler stowage (default: both); kube-scheduler-batching is a kube-scheduler that reuses scores
   BEFORE     an earlier build in kube-scheduler's place: a stowage-scheduler, or a git revision, which is built first
   REPEAT     runs of each scheduler (default 3); medians are printed
-  RATE       pods per second that come later (default 100)
-  ARRIVALS   how many of those (default 10 s of them; preemption: at most a quarter of the nodes)
+  RATE       pods per second that come later (default 100; jobs: at most 8, which does not saturate the API server)
+  ARRIVALS   how many of those (default 1000; preemption: at most a quarter of the nodes)
   STALL      seconds without a binding after which a run has failed (default 60)
   OUT        results as JSON (default build/bench-cluster.json)
 docs/background/benchmarks.md explains the columns.
@@ -36,7 +36,10 @@ from harness import CONTROLPLANE, ROOT, ControlPlane  # noqa: E402
 
 SCHEDULER = ROOT / "build/release/cmd/scheduler/stowage-scheduler"
 LOAD = ROOT / "build/release/bench-load"
-WORKLOADS = ["plain", "spread", "anti-affinity", "mixed", "preemption"]
+WORKLOADS = ["jobs", "plain", "spread", "anti-affinity", "mixed", "preemption"]
+# One job of each kind runs before the measurement, so that Stowage knows their durations, as in a real pool.
+JOB_KINDS = 60
+JOBS_PER_SECOND = 8
 # kube-scheduler reuses the scores of identical pods only in a profile without default spread constraints.
 BATCHING = {"pluginConfig": [{"name": "PodTopologySpread", "args": {"defaultingType": "List"}}]}
 
@@ -76,7 +79,7 @@ class Settings:
         self.sides = env.get("SIDES", "kube-scheduler stowage").split()
         self.repeat = int(env.get("REPEAT", "3"))
         self.rate = int(env.get("RATE", "100"))
-        self.arrivals = int(env.get("ARRIVALS", str(10 * self.rate)))
+        self.arrivals = int(env.get("ARRIVALS", "1000"))
         self.stall = int(env.get("STALL", "60"))
         self.out = Path(env.get("OUT", ROOT / "build/bench-cluster.json"))
         self.sides.sort()  # The table expects Stowage last.
@@ -88,6 +91,8 @@ class Settings:
         if self.before:
             self.sides = ["earlier", "stowage"]
         self.programs = {"stowage": SCHEDULER}
+        if "jobs" in self.workloads and self.arrivals < 1:
+            sys.exit("ARRIVALS: the workload jobs measures only arriving pods, so it needs at least one")
         unknown = set(self.workloads) - set(WORKLOADS)
         if unknown:
             sys.exit(f"no such workload: {' '.join(sorted(unknown))}; there are: {' '.join(WORKLOADS)}")
@@ -96,7 +101,10 @@ class Settings:
         """Pods at the start and later: a preemptor needs a node of its own."""
         if workload == "preemption":
             return min(self.pods, nodes // 2), min(self.arrivals, nodes // 4)
-        return self.pods, self.arrivals
+        return JOB_KINDS if workload == "jobs" else self.pods, self.arrivals
+
+    def rate_of(self, workload):
+        return min(self.rate, JOBS_PER_SECOND) if workload == "jobs" else self.rate
 
 
 class Cluster:
@@ -119,10 +127,13 @@ class Cluster:
         return self
 
     def __exit__(self, *unused):
+        self.stop_scheduler()
+        self.plane.close()
+
+    def stop_scheduler(self):
         if self.started:
             self.started.terminate()
             self.started.wait()
-        self.plane.close()
 
     def prepare(self, program, batching=False):
         """All that is no part of the measurement; gives the function that starts the scheduler and gives its id.
@@ -157,7 +168,7 @@ class Load:
         self.process = subprocess.Popen(
             [str(LOAD), "-kubeconfig", str(cluster.dir / "cp/admin.kubeconfig"), "-scheduler", scheduler_name,
              "-workload", workload, "-nodes", str(nodes), "-pods", str(pods), "-arrivals", str(arrivals),
-             "-rate", str(settings.rate), "-fill", str(settings.fill), "-stall", f"{settings.stall}s"],
+             "-rate", str(settings.rate_of(workload)), "-fill", str(settings.fill), "-stall", f"{settings.stall}s"],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
     def until(self, phase, title):
@@ -197,12 +208,19 @@ def run_once(scheduler, workload, nodes, settings, title):
             result = {"pods_per_s": pods / seconds, "whole_s": drained["whole_seconds"],
                       "cpu_ms_per_pod": drain_cpu * 1000 / pods, "rss_mb": process.peak_rss_mb()}
             if arrivals:
+                server = measure.Process(int((cluster.dir / "cp/apiserver.pid").read_text(encoding="utf-8").split()[0]))
+                server_cpu = server.cpu()
                 load.command("arrive")
                 arrived = load.until("arrived", title)
                 if arrived["done"] < arrivals:
                     raise RunFailed(f"bound {arrived['done']} of {arrivals} pods that came later")
                 result.update(p50_ms=arrived["p50_ms"], p99_ms=arrived["p99_ms"], arrival_rate=arrived["rate"],
-                              arrival_cpu_ms_per_pod=(process.settled_cpu() - drain_cpu) * 1000 / arrivals)
+                              arrival_cpu_ms_per_pod=(process.settled_cpu() - drain_cpu) * 1000 / arrivals,
+                              server_cpu_ms_per_pod=(server.cpu() - server_cpu) * 1000 / arrivals)
+            if workload == "jobs":
+                # The waiting jobs have only warmed the scheduler up, so only the arriving ones count.
+                del result["pods_per_s"], result["whole_s"]
+                result.update(cpu_ms_per_pod=result.pop("arrival_cpu_ms_per_pod"), rss_mb=process.peak_rss_mb())
             problems = load.until("checked", title).get("problems")
             if problems:
                 raise RunFailed("wrong placements: " + "; ".join(problems[:5]))
@@ -246,7 +264,7 @@ def main():
         for workload in settings.workloads:
             pods, arrivals = settings.counts(workload, nodes)
             everything.append({"workload": workload, "nodes": nodes, "fill": settings.fill, "pods": pods, "arrivals": arrivals,
-                               "rate": settings.rate, "schedulers": measure_workload(workload, nodes, settings)})
+                               "rate": settings.rate_of(workload), "schedulers": measure_workload(workload, nodes, settings)})
             settings.out.parent.mkdir(parents=True, exist_ok=True)
             settings.out.write_text(json.dumps({"machine": machine, "results": everything}, indent=1) + "\n")
     print("\n" + (pairs if settings.before else table).markdown(everything))

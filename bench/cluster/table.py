@@ -10,6 +10,7 @@ COLUMNS = [
     ("p50_ms", "p50 ms", 1, lambda kube, ours: kube / ours),
     ("p99_ms", "p99 ms", 1, lambda kube, ours: kube / ours),
     ("arrival_cpu_ms_per_pod", "CPU ms/pod at rate", 2, lambda kube, ours: kube / ours),
+    ("server_cpu_ms_per_pod", "API server ms/pod", 1, lambda kube, ours: kube / ours),
 ]
 
 
@@ -19,6 +20,8 @@ def one_line(run):
 
 def cell(schedulers, key, digits, better):
     """kube-scheduler : Stowage (times better), or which of them has no number; one of them alone when only it ran."""
+    if not any(side["failures"] or any(key in run for run in side["runs"]) for side in schedulers.values()):
+        return ""  # The workload does not have this measure.
     sides = []
     for name in schedulers:
         values = [run[key] for run in schedulers[name]["runs"] if key in run]

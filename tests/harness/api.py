@@ -22,9 +22,9 @@ class Api:
         }
         pair = folder / "admin.pem"
         pair.write_bytes(b"".join(base64.b64decode(value[f"client-{part}-data"]) for part in ("certificate", "key")))
-        tls = ssl.create_default_context(cadata=base64.b64decode(value["certificate-authority-data"]).decode())
-        tls.load_cert_chain(pair)
-        self.line = http.client.HTTPSConnection(value["server"].removeprefix("https://"), context=tls, timeout=60)
+        self.tls = ssl.create_default_context(cadata=base64.b64decode(value["certificate-authority-data"]).decode())
+        self.tls.load_cert_chain(pair)
+        self.line = http.client.HTTPSConnection(value["server"].removeprefix("https://"), context=self.tls, timeout=60)
         self.warnings = ""  # of the last answer
 
     def __call__(self, method: str, path: str, body: object = None, kind: str = "application/json") -> tuple[int, Any]:

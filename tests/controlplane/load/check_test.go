@@ -10,13 +10,13 @@ import (
 func bound(w string, i, node int) v1.Pod {
 	pod := workloads[w].newMeasuredPod(i, "s")
 	if node >= 0 {
-		pod.Spec.NodeName = newNode(node).Name
+		pod.Spec.NodeName = nodeName(node)
 	}
 	return *pod
 }
 
 func TestProblemsOf(t *testing.T) {
-	nodes := []v1.Node{*newNode(0), *newNode(1), *newNode(2)}
+	nodes := []v1.Node{*workload{}.newNode(0), *workload{}.newNode(1), *workload{}.newNode(2)}
 	for name, c := range map[string]struct {
 		pods []v1.Pod
 		want string // part of the only problem, or empty

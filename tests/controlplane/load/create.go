@@ -63,7 +63,7 @@ func inParallel(what string, count int, pace time.Duration, one func(int) error)
 // cluster creates what is there before the measured pods: nodes, and pods on them.
 func (c *creator) cluster(ctx context.Context, nodes, small int) error {
 	err := inParallel("nodes created", nodes, 0, func(i int) error {
-		_, err := c.client.CoreV1().Nodes().Create(ctx, newNode(i), metav1.CreateOptions{})
+		_, err := c.client.CoreV1().Nodes().Create(ctx, c.workload.newNode(i), metav1.CreateOptions{})
 		return err
 	})
 	if err != nil {

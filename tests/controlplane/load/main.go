@@ -2,7 +2,8 @@
 // nodes and pending pods are created and "ready" is said; somebody writes the line "start" on
 // standard input and starts a scheduler; the time to the last binding is taken; after the line
 // "arrive" more pods come at a fixed rate while the scheduler runs; at the end all placements are
-// checked. What it has to tell is one JSON object (type report) per line of standard output. It owns
+// checked. In the workload "jobs", each of the two phases lasts until its jobs have ended.
+// What it has to tell is one JSON object (type report) per line of standard output. It owns
 // the cluster: the API server must be fresh, and nobody else may create pods.
 package main
 
@@ -15,6 +16,7 @@ import (
 	"os"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 )
@@ -48,7 +50,7 @@ func parse() (options, error) {
 	var name string
 	flag.StringVar(&o.kubeconfig, "kubeconfig", "", "an administrator of a fresh API server")
 	flag.StringVar(&o.scheduler, "scheduler", "", "schedulerName of the pods")
-	flag.StringVar(&name, "workload", "plain", "plain, spread, anti-affinity, mixed or preemption")
+	flag.StringVar(&name, "workload", "plain", "jobs, plain, spread, anti-affinity, mixed or preemption")
 	flag.IntVar(&o.nodes, "nodes", 100, "nodes to create")
 	flag.IntVar(&o.pods, "pods", 500, "pods that wait when the scheduler starts")
 	flag.IntVar(&o.arrivals, "arrivals", 200, "pods that come later")
@@ -109,13 +111,14 @@ func await(commands *bufio.Scanner, wanted string) bool {
 	return false
 }
 
-func arrive(ctx context.Context, o options, create *creator, seen *observer) error {
+func arrive(ctx context.Context, o options, create *creator, seen *observer, nodes *kubelets) error {
 	begin := time.Now()
 	if err := create.arriving(ctx, o.pods, o.arrivals, o.rate); err != nil {
 		return err
 	}
 	rate := float64(o.arrivals) / time.Since(begin).Seconds()
 	awaitBound(seen, "arriving pods bound", o.pods+o.arrivals, o.stall)
+	nodes.running.Wait()
 	p50, p99 := seen.latencies(measuredName(o.pods))
 	say(report{Phase: "arrived", Done: seen.boundCount() - o.pods, Of: o.arrivals, P50: p50, P99: p99, Rate: rate})
 	return nil
@@ -131,7 +134,12 @@ func run(o options) error {
 	if err := create.cluster(ctx, o.nodes, o.fill); err != nil {
 		return err
 	}
-	seen, err := observe(ctx, client)
+	nodes := newKubelets(client, o.workload.allocatable())
+	var onBound func(*v1.Pod)
+	if o.workload.jobs {
+		onBound = func(pod *v1.Pod) { nodes.start(ctx, pod) }
+	}
+	seen, err := observe(ctx, client, onBound)
 	if err != nil {
 		return err
 	}
@@ -143,10 +151,11 @@ func run(o options) error {
 	await(commands, "start")
 	begin := time.Now()
 	awaitBound(seen, "pods bound", o.pods, o.stall)
+	nodes.running.Wait()
 	done, first, last := seen.boundSpan()
 	say(report{Phase: "drained", Done: done, Of: o.pods, Seconds: last.Sub(first).Seconds(), Whole: last.Sub(begin).Seconds()})
 	if done == o.pods && o.arrivals > 0 && await(commands, "arrive") {
-		if err := arrive(ctx, o, create, seen); err != nil {
+		if err := arrive(ctx, o, create, seen, nodes); err != nil {
 			return err
 		}
 	}
@@ -154,7 +163,7 @@ func run(o options) error {
 	if err != nil {
 		return err
 	}
-	say(report{Phase: "checked", Problems: problems})
+	say(report{Phase: "checked", Problems: append(problems, nodes.problemsSeen()...)})
 	return nil
 }
 

@@ -32,9 +32,10 @@ type observer struct {
 	first    time.Time
 	last     time.Time
 	problems []string
+	onBound  func(*v1.Pod) // may be nil
 }
 
-func observe(ctx context.Context, client kubernetes.Interface) (*observer, error) {
+func observe(ctx context.Context, client kubernetes.Interface, onBound func(*v1.Pod)) (*observer, error) {
 	only := metav1.ListOptions{LabelSelector: measuredLabel + "=yes"}
 	now, err := client.CoreV1().Pods(namespace).List(ctx, only)
 	if err != nil {
@@ -51,7 +52,7 @@ func observe(ctx context.Context, client kubernetes.Interface) (*observer, error
 	if err != nil {
 		return nil, err
 	}
-	o := &observer{pods: map[types.UID]*sighting{}}
+	o := &observer{pods: map[types.UID]*sighting{}, onBound: onBound}
 	go func() {
 		for event := range watcher.ResultChan() {
 			o.take(event)
@@ -70,7 +71,7 @@ func (o *observer) take(event watch.Event) {
 	now := time.Now()
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if event.Type == watch.Deleted {
+	if event.Type == watch.Deleted && pod.Status.Phase != v1.PodSucceeded {
 		o.problems = append(o.problems, "measured pod "+pod.Name+" was deleted")
 		return
 	}
@@ -90,6 +91,9 @@ func (o *observer) take(event watch.Event) {
 	seen.node, seen.bound = node, now
 	if o.bound == 0 {
 		o.first = now
+	}
+	if o.onBound != nil {
+		o.onBound(pod)
 	}
 	o.bound++
 	o.last = now

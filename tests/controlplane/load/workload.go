@@ -28,10 +28,12 @@ type workload struct {
 	rule     func(i int) string // of the i-th measured pod
 	perRule  int                // consecutive pods share an app number, so that every rule has all apps
 	fill     bool               // nodes are full of pods that may be preempted
+	jobs     bool               // the pods are CI jobs, which run and end (job_pod.go)
 	cpu, mem string
 }
 
 var workloads = map[string]workload{
+	"jobs":          {jobs: true},
 	"plain":         {rule: always(""), perRule: 1, cpu: "100m", mem: "500Mi"},
 	"spread":        {rule: always(spreadRule), perRule: 1, cpu: "100m", mem: "500Mi"},
 	"anti-affinity": {rule: always(antiRule), perRule: 1, cpu: "100m", mem: "500Mi"},
@@ -47,10 +49,19 @@ func resources(cpu, memory string) v1.ResourceList {
 	return v1.ResourceList{v1.ResourceCPU: resource.MustParse(cpu), v1.ResourceMemory: resource.MustParse(memory)}
 }
 
-func newNode(i int) *v1.Node {
-	name := fmt.Sprintf("node-%05d", i)
+func nodeName(i int) string { return fmt.Sprintf("node-%05d", i) }
+
+func (w workload) allocatable() v1.ResourceList {
 	all := resources("4", "32Gi")
+	if w.jobs {
+		all = resources("16", "64Gi")
+	}
 	all[v1.ResourcePods] = resource.MustParse("110")
+	return all
+}
+
+func (w workload) newNode(i int) *v1.Node {
+	name, all := nodeName(i), w.allocatable()
 	return &v1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
 			v1.LabelHostname: name, v1.LabelTopologyZone: fmt.Sprintf("zone-%d", i%zones),
@@ -74,7 +85,7 @@ func newPod(name, cpu, memory string) *v1.Pod {
 // newFillPod is of the default priority 0 and already on its node.
 func newFillPod(i, perNode int, cpu, memory string) *v1.Pod {
 	pod := newPod(fmt.Sprintf("fill-%06d", i), cpu, memory)
-	pod.Spec.NodeName = newNode(i / perNode).Name
+	pod.Spec.NodeName = nodeName(i / perNode)
 	return pod
 }
 
@@ -85,6 +96,9 @@ func highPriorityClass() *schedulingv1.PriorityClass {
 func measuredName(i int) string { return fmt.Sprintf("pod-%06d", i) }
 
 func (w workload) newMeasuredPod(i int, scheduler string) *v1.Pod {
+	if w.jobs {
+		return newJobPod(i, scheduler)
+	}
 	pod := newPod(measuredName(i), w.cpu, w.mem)
 	rule := w.rule(i)
 	app := fmt.Sprintf("%s-%d", rule, i/w.perRule%apps)
