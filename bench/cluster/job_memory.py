@@ -89,12 +89,16 @@ def main() -> None:
     if arguments.rounds < 1:
         parser.error("--rounds must be at least 1")
     with tempfile.TemporaryDirectory(prefix="stowage-bench.") as folder, run.Cluster(folder) as cluster:
-        server = job_replay.Server(job_replay.Jobs(record_lives(cluster, arguments.scheduler)), lambda: connect(cluster))
+        server = job_replay.Server(
+            job_replay.Jobs(record_lives(cluster, arguments.scheduler)), lambda: connect(cluster)
+        )
         threading.Thread(target=server.serve_forever, daemon=True).start()
         try:
             peaks = play(server, start_scheduler(cluster, arguments.scheduler, server.server_port), arguments.rounds)
         except queue.Empty:
-            sys.exit(f"The scheduler has stopped watching or binding. Its log:\n{(cluster.dir / 'stowage.log').read_text()}")
+            sys.exit(
+                f"The scheduler has stopped watching or binding. Its log:\n{(cluster.dir / 'stowage.log').read_text()}"
+            )
     print(f"The last peak is {peaks[-1] / peaks[0]:.2f} times the first. At most {MOST_GROWTH} counts as level.")
     sys.exit(peaks[-1] > MOST_GROWTH * peaks[0])
 

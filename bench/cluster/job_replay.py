@@ -152,7 +152,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def pass_on(self, body: bytes) -> None:
         with contextlib.closing(self.server.connect()) as real, contextlib.suppress(OSError, http.client.HTTPException):
-            real.request(self.command, self.path, body, {"Content-Type": self.headers["Content-Type"] or "application/json"})
+            real.request(
+                self.command, self.path, body, {"Content-Type": self.headers["Content-Type"] or "application/json"}
+            )
             answer = real.getresponse()
             self.begin_stream(answer.status)
             while piece := answer.read1():
@@ -173,4 +175,4 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return
         self.wfile.write(b"HTTP/1.1 201 Created\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}")
 
-    do_GET = do_POST = do_PATCH = serve  # noqa: N815
+    do_GET = do_POST = do_PATCH = serve

@@ -12,7 +12,7 @@ constexpr std::size_t kSlotsOfSpecs = 4096;
 // each of the many braces and commas.
 std::string_view textBefore(std::string_view text, std::string_view mark) {
   const void* found = ::memmem(text.data(), text.size(), mark.data(), mark.size());
-  return found == nullptr ? text : std::string_view(text.data(), static_cast<const char*>(found));
+  return found == nullptr ? text : text.substr(0, static_cast<const char*>(found) - text.data());
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "testing/statefulgroup/agent_facts.h"
 #include "testing/statefulgroup/simulated_objects.h"
 
 namespace stowage::testing {
@@ -24,10 +25,6 @@ std::string ownerOf(const Json& object) {
     if (owner.value("controller", false)) return owner["uid"].get<std::string>();
   }
   return {};
-}
-
-std::string noteOn(const Json& pod, const char* key) {
-  return pod["metadata"].value("annotations", Json::object()).value(key, "");
 }
 
 bool changesImage(const Json& pod, const Json& patch) {
@@ -99,40 +96,11 @@ bool hasNoMajority(const std::string& shard, const SimulatedCluster::Objects& ob
   return 2 * serving <= members.size();
 }
 
-std::string labelledAs(const Json& pod) {
-  return textAt(pod, "/metadata/labels/stowage.dev~1role");
-}
-
-bool saysItLeads(const Json& pod) {
-  return (pod.contains(kReportedRole) ? pod[kReportedRole].value("role", "") : labelledAs(pod)) ==
-         "leader";
-}
-
-// The operator cannot know the role or the term of a member that no role probe has ever reached.
-bool wasNeverProbed(const Json& pod) {
-  return pod.contains(kCutOff) && noteOn(pod, "stowage.dev/role-term").empty();
-}
-
-bool hasHook(const Json& spec, const char* field) { return spec[field]["mode"] != "None"; }
-
-bool isUnanswered(const Json& pod, const Json& spec) {
-  return (hasHook(spec, "membership") && noteOn(pod, "stowage.dev/joined").empty()) ||
-         (hasHook(spec, "healthGates") &&
-          (noteOn(pod, "stowage.dev/caught-up").empty() || pod.contains(kHasCrashed) ||
-           noteOn(pod, "stowage.dev/caught-up-run").find("fell-behind") != std::string::npos));
-}
-
 bool isTrue(const Json& group, const char* type) {
   const Json conditions = group.value("/status/conditions"_json_pointer, Json::array());
   return std::any_of(conditions.begin(), conditions.end(), [&](const Json& one) {
     return one["type"] == type && one["status"] == "True";
   });
-}
-
-int termOf(const Json& pod) {
-  if (pod.contains(kReportedRole)) return pod[kReportedRole]["term"].get<int>();
-  const std::string term = noteOn(pod, "stowage.dev/role-term");
-  return term.empty() ? 0 : std::stoi(term);
 }
 
 bool knowsNewestTermAlone(const std::string& pod, const SimulatedCluster& cluster) {
