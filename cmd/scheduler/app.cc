@@ -378,7 +378,7 @@ void App::Impl::addHealthChecks() {
   // become unready if there is no active leader to schedule those pods.
   health.add("leader-active", HealthGroup::kReadyz,
              [this] { return foundation_.checkSomebodyLeads(); });
-  bind_permission_ = std::make_unique<BindPermission>(*version_api_, foundation_.clock());
+  bind_permission_ = std::make_unique<BindPermission>(foundation_.api(), foundation_.clock());
   health.add("may-bind", HealthGroup::kReadyz, [this] { return bind_permission_->check(); });
   health.add("scheduling-loop", HealthGroup::kLivez | HealthGroup::kHealthz,
              [this]() -> base::Status {

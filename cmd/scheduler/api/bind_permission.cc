@@ -25,7 +25,7 @@ void BindPermission::start() {
 void BindPermission::ask(const std::stop_token& stop) {
   k8sclient::CallOptions options;
   options.timeout = std::chrono::seconds(5);
-  options.lane = k8sclient::CallOptions::Lane::kFast;  // Its new connections cost less.
+  options.lane = k8sclient::CallOptions::Lane::kFast;  // It shares the connections of bindings.
   const auto answer = api_.create("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
                                   kBindReview, options, stop);
   if (!answer) return;
