@@ -43,41 +43,12 @@ FilterResult checkHeldDevices(ProfileRunner& profile, const Attempt& attempt) {
   return {};
 }
 
-std::vector<const Reservation*> blockingAmong(const ClusterView& view, const kubeapi::Pod& pod,
-                                              const Gang* gang,
-                                              const std::vector<Reservation>& on_node) {
-  const bool returns = !on_node.empty() && !view.nominator.holds().empty() &&
-                       view.vacancies != nullptr &&
-                       view.vacancies->has(pod, on_node.front().node, view.clock.now());
-  const bool has_own =
-      returns || view.has_reservation ||
-      std::ranges::any_of(on_node, [&](const Reservation& each) { return each.isFor(pod); });
-  std::vector<const Reservation*> blocking;
-  for (const Reservation& other : on_node) {
-    if (other.highestBlockedPriority() < pod.spec.priority || other.isFor(pod)) continue;
-    if (has_own && other.precedence().yields_to_other_kinds) continue;
-    if (const GangHold* hold = view.nominator.holdOf(other); hold != nullptr && gang != nullptr) {
-      if (gang->key == hold->gang) continue;
-      if (other.pod->spec.priority == pod.spec.priority &&
-          goesBefore(view.nominator, *gang, *hold, on_node))
-        continue;
-    }
-    blocking.push_back(&other);
-  }
-  return blocking;
-}
-
-const Gang* gangOf(const ClusterView& view, const Attempt& attempt) {
-  if (attempt.gang != nullptr && attempt.gang->gang != nullptr) return attempt.gang->gang;
-  return view.nominator.holds().empty() ? nullptr : view.cache.gangs().of(attempt.pod.meta.uid);
-}
-
-// Runs the filters with the blocking reservations `before` on the node. If there are none, it runs
-// no filter and reports a fit.
+// Runs the filters with the blocking reservations on the node. If there are none, it runs no filter
+// and reports a fit.
 FilterResult checkBesideNominated(const ClusterView& view, ProfileRunner& profile,
                                   const Attempt& attempt, NodeIndex node,
-                                  std::span<const Reservation* const> before,
                                   const ResourceCheck* resources = nullptr) {
+  const auto before = blockingReservations(view, attempt, view.cache.nodeAt(node).name);
   if (before.empty()) return {};
   if (resources != nullptr && resources->applies()) {
     const NodeFilterResult now{node, profile.search().checkNow(attempt, node)};
@@ -100,12 +71,34 @@ FilterResult checkBesideNominated(const ClusterView& view, ProfileRunner& profil
 std::vector<const Reservation*> blockingReservations(const ClusterView& view,
                                                      const kubeapi::Pod& pod, const Gang* gang,
                                                      const Symbol& node) {
-  return blockingAmong(view, pod, gang, view.nominator.on(node));
+  const std::vector<Reservation>& on_node = view.nominator.on(node);
+  const bool returns = !view.nominator.holds().empty() && view.vacancies != nullptr &&
+                       view.vacancies->has(pod, node, view.clock.now());
+  const bool has_own =
+      returns || view.has_reservation ||
+      std::ranges::any_of(on_node, [&](const Reservation& each) { return each.isFor(pod); });
+  std::vector<const Reservation*> blocking;
+  for (const Reservation& other : on_node) {
+    if (other.highestBlockedPriority() < pod.spec.priority || other.isFor(pod)) continue;
+    if (has_own && other.precedence().yields_to_other_kinds) continue;
+    if (const GangHold* hold = view.nominator.holdOf(other); hold != nullptr && gang != nullptr) {
+      if (gang->key == hold->gang) continue;
+      if (other.pod->spec.priority == pod.spec.priority &&
+          goesBefore(view.nominator, *gang, *hold, on_node))
+        continue;
+    }
+    blocking.push_back(&other);
+  }
+  return blocking;
 }
 
 std::vector<const Reservation*> blockingReservations(const ClusterView& view,
                                                      const Attempt& attempt, const Symbol& node) {
-  return blockingReservations(view, attempt.pod, gangOf(view, attempt), node);
+  const bool in_trial = attempt.gang != nullptr && attempt.gang->gang != nullptr;
+  const Gang* gang = in_trial                         ? attempt.gang->gang
+                     : view.nominator.holds().empty() ? nullptr
+                                                      : view.cache.gangs().of(attempt.pod.meta.uid);
+  return blockingReservations(view, attempt.pod, gang, node);
 }
 
 std::string heldRoomText(const GangHold& hold) {
@@ -134,8 +127,7 @@ const GangHold* holdThatBlocks(const ClusterView& view, ProfileRunner& profile,
 FilterResult checkWithNominated(const ClusterView& view, ProfileRunner& profile,
                                 const Attempt& attempt, NodeIndex node) {
   if (!view.nominator.empty()) {
-    const auto before = blockingReservations(view, attempt, view.cache.nodeAt(node).name);
-    const FilterResult beside = checkBesideNominated(view, profile, attempt, node, before);
+    const FilterResult beside = checkBesideNominated(view, profile, attempt, node);
     if (beside.fit != Fit::kFits) return beside;
   }
   return profile.search().checkNow(attempt, node);
@@ -145,21 +137,15 @@ std::vector<NodeFilterResult> blockedByNominations(const ClusterView& view, Prof
                                                    const Attempt& attempt) {
   std::vector<NodeFilterResult> blocked;
   if (view.nominator.nodes().empty()) return blocked;
-  // Sorting the nodes first lets the checks read the columns of the cluster's state in order.
-  std::vector<std::pair<NodeIndex, const std::vector<Reservation>*>> nodes;
-  nodes.reserve(view.nominator.nodes().size());
-  for (const auto& [name, on_node] : view.nominator.nodes())
-    nodes.emplace_back(view.cache.state().findNode(name), &on_node);
-  std::ranges::sort(nodes, {}, [](const auto& each) { return each.first; });
   const ResourceCheck resources(view.cache, profile, attempt);
-  const Gang* gang = gangOf(view, attempt);
-  for (const auto& [node, on_node] : nodes) {
+  for (const auto& [name, nominated] : view.nominator.nodes()) {
+    const NodeIndex node = view.cache.state().findNode(name);
     if (node == placement::kNoNode) continue;
-    const auto before = blockingAmong(view, attempt.pod, gang, *on_node);
-    const FilterResult beside =
-        checkBesideNominated(view, profile, attempt, node, before, &resources);
+    const FilterResult beside = checkBesideNominated(view, profile, attempt, node, &resources);
     if (beside.fit != Fit::kFits) blocked.push_back({node, beside});
   }
+  std::sort(blocked.begin(), blocked.end(),
+            [](const NodeFilterResult& a, const NodeFilterResult& b) { return a.node < b.node; });
   return blocked;
 }
 
@@ -178,8 +164,7 @@ bool fitsOnAnyNode(const ClusterView& view, ProfileRunner& profile, const Attemp
   const auto feasible = profile.search().feasibleNodes(attempt, {});
   const ResourceCheck resources(view.cache, profile, attempt);
   return std::ranges::any_of(feasible, [&](NodeIndex node) {
-    const auto before = blockingReservations(view, attempt, view.cache.nodeAt(node).name);
-    return checkBesideNominated(view, profile, attempt, node, before, &resources).fit == Fit::kFits;
+    return checkBesideNominated(view, profile, attempt, node, &resources).fit == Fit::kFits;
   });
 }
 
