@@ -9,10 +9,10 @@
 #include <type_traits>
 #include <utility>
 
-#include "kubeapi/decode/known_specs.h"
 #include "kubeapi/decoders.h"
 #include "kubeapi/json_scan.h"
 #include "kubeapi/kept_annotations.h"
+#include "kubeapi/known_specs.h"
 #include "kubeapi/raw_fields.h"
 
 namespace stowage::kubeapi {

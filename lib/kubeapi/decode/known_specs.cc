@@ -1,4 +1,4 @@
-#include "kubeapi/decode/known_specs.h"
+#include "kubeapi/known_specs.h"
 
 #include <cstring>
 

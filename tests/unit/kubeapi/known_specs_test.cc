@@ -1,5 +1,5 @@
 // Tests that a decoder which has seen a pod's spec gives the same results as a new decoder.
-#include "kubeapi/decode/known_specs.h"
+#include "kubeapi/known_specs.h"
 
 #include <gtest/gtest.h>
 
