@@ -292,7 +292,7 @@ void App::Impl::makeVersion() {
   version_ = std::make_unique<EmulatedVersion>(
       EmulatedVersion::Settings{options.emulated_minor, options.feature_gates,
                                 options.emulated_version_delay},
-      *version_api_,
+      foundation_.api(), *version_api_,
       [this](const kubeapi::SchedulerFeatures& features) {
         loop_->push(
             [features](scheduling::Scheduler& scheduler) { scheduler.setFeatures(features); },

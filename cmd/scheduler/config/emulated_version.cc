@@ -35,10 +35,12 @@ std::string versionName(int minor) { return fmt::format("1.{}", minor); }
 
 }  // namespace
 
-EmulatedVersion::EmulatedVersion(Settings settings, k8sclient::ApiClient& api, Apply apply,
-                                 SelfEvents& events, base::Clock& clock, base::MetricSink& metrics)
+EmulatedVersion::EmulatedVersion(Settings settings, k8sclient::ApiClient& api,
+                                 k8sclient::ApiClient& unpooled, Apply apply, SelfEvents& events,
+                                 base::Clock& clock, base::MetricSink& metrics)
     : settings_(std::move(settings)),
       api_(api),
+      unpooled_(unpooled),
       apply_(std::move(apply)),
       events_(events),
       clock_(clock),
@@ -78,9 +80,9 @@ void EmulatedVersion::look(const std::stop_token& stop) {
   k8sclient::CallOptions options;
   options.timeout = kVersionTimeout;
   options.honour_retry_after = false;
-  // Each request opens a connection. That costs less with this transport.
+  // New connections cost less with this transport.
   options.lane = k8sclient::CallOptions::Lane::kFast;
-  const auto answer = api_.get("/version", options, stop);
+  const auto answer = (choice_.isChanging() ? unpooled_ : api_).get("/version", options, stop);
   if (stop.stop_requested()) return;
   if (!answer) {
     const int status = answer.error().http_status;

@@ -4,7 +4,7 @@
 // For an unsupported server, the nearest supported version applies. Each change is logged, recorded
 // as an event, and shown in metrics and at /statusz.
 // Call start() and stop() from one thread, and look() from one thread. The other methods are thread
-// safe. The client, the events, the clock and the metrics must outlive this object.
+// safe. The clients, the events, the clock and the metrics must outlive this object.
 #pragma once
 
 #include <functional>
@@ -39,10 +39,10 @@ class EmulatedVersion {
   // is known.
   using Apply = std::function<void(const kubeapi::SchedulerFeatures&)>;
 
-  // `api` must open a new connection for each call, so that it reaches all API servers behind a
-  // load balancer.
-  EmulatedVersion(Settings settings, k8sclient::ApiClient& api, Apply apply, SelfEvents& events,
-                  base::Clock& clock, base::MetricSink& metrics);
+  // `unpooled` must open a new connection for each call, so that it reaches all API servers behind
+  // a load balancer. That is expensive, so it is used only to confirm a new version.
+  EmulatedVersion(Settings settings, k8sclient::ApiClient& api, k8sclient::ApiClient& unpooled,
+                  Apply apply, SelfEvents& events, base::Clock& clock, base::MetricSink& metrics);
   ~EmulatedVersion() { stop(); }
   EmulatedVersion(const EmulatedVersion&) = delete;
   EmulatedVersion& operator=(const EmulatedVersion&) = delete;
@@ -67,6 +67,7 @@ class EmulatedVersion {
 
   const Settings settings_;
   k8sclient::ApiClient& api_;
+  k8sclient::ApiClient& unpooled_;
   const Apply apply_;
   SelfEvents& events_;
   base::Clock& clock_;

@@ -44,6 +44,7 @@ class VersionChoice {
   // version, which is always the case for the first response.
   bool answered(ServerMinors minors, base::SteadyTime now);
   [[nodiscard]] std::optional<ServerMinors> followed() const { return followed_; }
+  [[nodiscard]] bool isChanging() const { return next_.has_value(); }
 
  private:
   const base::Duration patience_;

@@ -30,6 +30,7 @@ class EmulatedVersionTest : public ::testing::Test {
     settings.gates = *config::FeatureGates::parse(gates);
     return {settings,
             api_,
+            api_,
             [this](const kubeapi::SchedulerFeatures& features) { applied_.push_back(features); },
             events_.sink(),
             clock_,
@@ -84,6 +85,40 @@ TEST_F(EmulatedVersionTest, MatchesTheApiServersVersion) {
   EXPECT_EQ(metrics_.value("stowage_server_minor_version"), 36);
   EXPECT_THAT(events_.written(), IsEmpty());
   EXPECT_EQ(api_.asked().front(), "GET /version");
+}
+
+TEST_F(EmulatedVersionTest, OpensNewConnectionsOnlyToConfirmANewVersion) {
+  const auto reporting = [](const std::string& minor) {
+    return [minor](const testing::AskedCall&, const std::stop_token&) {
+      return R"({"major":"1","minor":")" + minor + R"("})";
+    };
+  };
+  testing::ScriptedApiClient unpooled;
+  EmulatedVersion version(
+      {}, api_, unpooled, [](const kubeapi::SchedulerFeatures&) {}, events_.sink(), clock_,
+      metrics_);
+  const auto poll = [&](int times) {
+    for (int i = 0; i < times; ++i) {
+      version.look({});
+      clock_.advance(10s);
+    }
+  };
+  api_.otherwise(reporting("36"));
+  poll(40);
+  EXPECT_THAT(unpooled.calls(), IsEmpty());
+
+  // The open connection leads to an upgraded server, while the others still run the old version.
+  api_.otherwise(reporting("37"));
+  unpooled.otherwise(reporting("36"));
+  poll(40);
+  EXPECT_EQ(version.name(), "1.36");
+
+  unpooled.otherwise(reporting("37"));
+  poll(40);
+  EXPECT_EQ(version.name(), "1.37");
+  const std::size_t opened = unpooled.calls().size();
+  poll(40);
+  EXPECT_THAT(unpooled.calls(), SizeIs(opened));
 }
 
 TEST_F(EmulatedVersionTest, ChangesOnceAfterAnUpgradeAndWritesAnEvent) {
