@@ -1,18 +1,18 @@
 #include "base/symbols.h"
 
 #include <array>
-#include <utility>
-#include <vector>
+#include <memory>
+#include <unordered_map>
 
 #include "base/mutex.h"
 
 namespace stowage::base {
 
 struct Symbol::Entry {
-  const std::size_t hash;
+  Entry(std::string_view value, std::size_t hash_of_value) : text(value), hash(hash_of_value) {}
   const std::string text;
+  const std::size_t hash;
   mutable std::atomic<std::uint32_t> references{1};
-  Entry* next = nullptr;  // The next entry in the same bucket.
 };
 
 namespace {
@@ -20,27 +20,19 @@ namespace {
 // 64 shards: watch threads of a dozen resources rarely meet in one.
 constexpr std::size_t kShards = 64;
 
-// A hash table that owns its entries. Most lookups find none of it in the CPU's caches, and
-// std::unordered_map would follow twice as many pointers.
-struct Shard {
-  // Returns the pointer to the entry with this text, or the null pointer that ends its bucket.
-  Symbol::Entry*& find(std::size_t hash, std::string_view text) REQUIRES(mutex) {
-    Symbol::Entry** link = &buckets[hash / kShards & (buckets.size() - 1)];
-    while (*link != nullptr && ((*link)->hash != hash || (*link)->text != text))
-      link = &(*link)->next;
-    return *link;
-  }
-  void grow() REQUIRES(mutex) {
-    for (Symbol::Entry* entry : std::exchange(buckets, Buckets(2 * buckets.size()))) {
-      for (; entry != nullptr; entry = std::exchange(entry->next, nullptr))
-        find(entry->hash, entry->text) = entry;
-    }
-  }
+// A text with its hash, which picks both the shard and the bucket.
+struct Key {
+  std::size_t hash;
+  std::string_view text;
+  friend bool operator==(const Key&, const Key&) = default;
+};
+struct HashOfKey {
+  std::size_t operator()(const Key& key) const noexcept { return key.hash; }
+};
 
-  using Buckets = std::vector<Symbol::Entry*>;
+struct Shard {
   Mutex mutex;
-  Buckets buckets GUARDED_BY(mutex) = Buckets(1);  // Their number is a power of two.
-  std::size_t size GUARDED_BY(mutex) = 0;
+  std::unordered_map<Key, std::unique_ptr<Symbol::Entry>, HashOfKey> entries GUARDED_BY(mutex);
 };
 
 // Leaked on purpose: Symbols of static objects are released after any destructor order.
@@ -54,14 +46,15 @@ const Symbol::Entry* acquire(std::string_view text) {
   const std::size_t hash = std::hash<std::string_view>()(text);
   Shard& shard = shards()[hash % kShards];
   const MutexLock lock(shard.mutex);
-  if (const Symbol::Entry* found = shard.find(hash, text)) {
-    found->references.fetch_add(1, std::memory_order_relaxed);
-    return found;
+  auto found = shard.entries.find({hash, text});
+  if (found != shard.entries.end()) {
+    found->second->references.fetch_add(1, std::memory_order_relaxed);
+    return found->second.get();
   }
-  if (2 * shard.size >= shard.buckets.size()) shard.grow();
-  auto* entry = new Symbol::Entry{hash, std::string(text)};
-  ++shard.size;
-  return shard.find(hash, text) = entry;
+  auto entry = std::make_unique<Symbol::Entry>(text, hash);
+  const Symbol::Entry* raw = entry.get();
+  shard.entries.emplace(Key{hash, raw->text}, std::move(entry));
+  return raw;
 }
 
 // The count falls to zero only under the shard's lock, so that acquire() never meets a dying entry.
@@ -70,9 +63,7 @@ const Symbol::Entry* acquire(std::string_view text) {
   Shard& shard = shards()[entry->hash % kShards];
   const MutexLock lock(shard.mutex);
   if (entry->references.fetch_sub(1, std::memory_order_acq_rel) == 1) {
-    shard.find(entry->hash, entry->text) = entry->next;
-    --shard.size;
-    delete entry;
+    shard.entries.erase(shard.entries.find({entry->hash, entry->text}));
   }
 }
 
@@ -119,7 +110,7 @@ std::size_t Symbol::liveCount() {
   std::size_t count = 0;
   for (Shard& shard : shards()) {
     const MutexLock lock(shard.mutex);
-    count += shard.size;
+    count += shard.entries.size();
   }
   return count;
 }
