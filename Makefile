@@ -50,12 +50,18 @@ build: check-dev-deps ## build everything into build/dev
 	$(NINJA) -C $(BUILD)
 
 # The control plane comes first, so that you learn at once if it must be compiled.
-test: check-dev-deps ## run all unit tests, and the main integration tests on a real kube-apiserver
-	@assets=$$($(CONTROLPLANE) provide); eval "$$assets"
+test: check-dev-deps ## run all unit tests and the main integration tests; ONLY=placement runs one folder of tests/unit
+	@export RC_PARAMS=$${RC_PARAMS:-$(FIXED_CASES)}
+	if [[ -n $${ONLY:-} ]]; then
+	  folder=$$(scripts/unit_folder.sh "$$ONLY")
+	  cmake --preset dev >/dev/null
+	  $(NINJA) -C $(BUILD) "$$folder/all"
+	  exec $(CTEST) --test-dir "$(BUILD)/$$folder" -j 2
+	fi
+	assets=$$($(CONTROLPLANE) provide); eval "$$assets"
 	tests/tools/tools.sh build helm helm4
 	cmake --preset dev >/dev/null
 	$(NINJA) -C $(BUILD) unit-tests main-tests
-	export RC_PARAMS=$${RC_PARAMS:-$(FIXED_CASES)}
 	$(CTEST) --test-dir $(BUILD) -L unit -j 2
 	rm -rf $(BUILD)/audit $(BUILD)/violations
 	$(call integration,-L main)

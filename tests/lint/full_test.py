@@ -128,7 +128,7 @@ class LintInCi(Checkout):
         git = "git -c user.name=test -c user.email=test@example.test -c commit.gpgSign=false"
         self.expect(0, f"GIT_COMMITTER_DATE=2026-01-01T{hour}:00:00Z {git} commit --allow-empty -m {hour}")
 
-    def test_the_base_is_given_or_three_hours_before_head(self) -> None:
+    def test_the_base_is_given_or_the_last_commit_that_passed(self) -> None:
         self.script("tests/controlplane/controlplane.sh", "true")
         self.script(
             "bin/make",
@@ -136,11 +136,38 @@ class LintInCi(Checkout):
         )
         self.expect(0, "git init")
         self.commit(10)
-        self.assertIn("git fetch --unshallow", self.expect(0, ".ci/run"))
-        for hour in (11, 13, 15):
+        self.write(".ci/linted", "1" * 40)
+        self.assertIn("git fetch --unshallow", self.expect(1, ".ci/run"))
+        self.expect(0, "git rev-parse HEAD >.ci/linted")
+        for hour in (11, 13, 23):
             self.commit(hour)
-        self.assertIn("base: 11", self.expect(0, ".ci/run"))
+        self.assertIn("base: 10", self.expect(0, ".ci/run"))
         self.assertIn("base: 13", self.expect(0, "STOWAGE_TIDY_BASE=HEAD~ .ci/run"))
+
+
+class OneFolder(Checkout):
+    def make(self, status: int, only: str) -> str:
+        for tool in ("cmake", "ninja", "ctest"):
+            self.script(f"bin/{tool}", f'echo "called {tool} $*"')
+        return self.expect(status, f'make -s -C "{ROOT}" -o check-dev-deps test ONLY={only}')
+
+    def test_only_that_folder_is_built_and_run(self) -> None:
+        for only, folder in {
+            "placement": "placement",
+            "lib/placement/": "placement",
+            "tests/unit/placement": "placement",
+            "cmd/scheduler": "scheduler_cmd",
+            "cmd/kubectl-stowage": "kubectl",
+        }.items():
+            self.assertRegex(
+                self.make(0, only),
+                rf"\Acalled ninja .* tests/unit/{folder}/all\ncalled ctest .* build/dev/tests/unit/{folder} .*\n\Z",
+            )
+
+    def test_an_unknown_folder_fails_and_lists_the_folders(self) -> None:
+        said = self.make(2, "placemnt")
+        self.assertIn(" placement ", said)
+        self.assertNotIn("called", said)
 
 
 if __name__ == "__main__":

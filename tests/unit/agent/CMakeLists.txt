@@ -1,2 +1,3 @@
 stowage_script_test(stowage_agent_test agent_test.py SECONDS 15 PROGRAMS stowage-agent)
-add_dependencies(unit-tests stowage-agent)
+# This makes `make test ONLY=agent` build the program.
+add_custom_target(stowage_agent_test_programs ALL DEPENDS stowage-agent)
