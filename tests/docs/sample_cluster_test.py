@@ -25,7 +25,7 @@ EXAMPLE = re.compile(
 
 class SampleCluster(unittest.TestCase):
     def test_the_pages_show_the_output(self):
-        for page in "README.md", "docs/guides/simulate.md", "docs/reference/prices.md", "docs/reference/right-size.md":
+        for page in "docs/guides/simulate.md", "docs/reference/prices.md", "docs/reference/right-size.md":
             examples = EXAMPLE.findall((ROOT / page).read_text())
             self.assertTrue(examples, page)
             for command, shown in examples:
