@@ -258,6 +258,8 @@ def run_page(cluster, name):
                 count += 1
                 if any(re.match("helm (install|upgrade --install) stowage ", line) for line in lines):
                     cluster.start_release()
+                elif any(re.match(r"helm upgrade stowage .*rebalancing\.mode=", line) for line in lines):
+                    cluster.shorten_waits()  # Helm has written the ConfigMap again.
                 if any(line.startswith("helm uninstall stowage ") for line in lines):
                     cluster.end_programs()
             elif above == "<!-- output -->":
