@@ -61,6 +61,8 @@ class Cluster:
         self.processes = {}
         self.logs = []
         self.follower = None
+        self.webhook = None
+        self.webhook_port = None
         self.closing = threading.Event()
 
     def start(self):
@@ -112,12 +114,18 @@ class Cluster:
             serves_webhook = any(a.startswith("--eviction-webhook") for a in args)
             args = [a for a in args if not a.startswith(("--config", "--secure-port", "--eviction-webhook"))]
             if serves_webhook:
-                webhook, webhook_port = Webhook(Api(self.folder / "cp"), self.folder), free_port()
-                webhook.point_at(webhook_port)
-                args += webhook.flags(webhook_port)
+                self.webhook, self.webhook_port = Webhook(Api(self.folder / "cp"), self.folder), free_port()
+                self.webhook.point_at(self.webhook_port)
+                args += self.webhook.flags(self.webhook_port)
             if program == "scheduler":
                 args += ["--config", config]
             self.start_program(program, [*args, f"--secure-port={self.ports[port]}", "--bind-address=127.0.0.1"])
+
+    def adapt_upgraded_release(self):
+        """Helm has restored the ConfigMap and the webhook's address."""
+        self.shorten_waits()
+        if self.webhook:
+            self.webhook.point_at(self.webhook_port)
 
     def shorten_waits(self):
         """A reader waits an hour until the example's pods may move, and ten minutes for a plan."""
@@ -259,7 +267,7 @@ def run_page(cluster, name):
                 if any(re.match("helm (install|upgrade --install) stowage ", line) for line in lines):
                     cluster.start_release()
                 elif any(re.match(r"helm upgrade stowage .*rebalancing\.mode=", line) for line in lines):
-                    cluster.shorten_waits()  # Helm has written the ConfigMap again.
+                    cluster.adapt_upgraded_release()
                 if any(line.startswith("helm uninstall stowage ") for line in lines):
                     cluster.end_programs()
             elif above == "<!-- output -->":
