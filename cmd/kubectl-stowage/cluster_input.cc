@@ -143,12 +143,8 @@ base::WallTime savedAt(const std::vector<std::string>& paths, base::WallTime now
 // Reads `field` from the answer to /version. Returns 36 for Kubernetes 1.36, or 0 if it is unknown.
 int minorVersion(std::string_view answer, std::string_view field) {
   int minor = 0;
-  kubeapi::JsonScan scan(answer);
-  while (scan.next()) {
-    if (scan.key() != field) continue;
-    const std::string text = kubeapi::decodeJsonString(scan.value()).value_or("");
-    std::from_chars(text.data(), text.data() + text.size(), minor);
-  }
+  const std::string text = input::textMember(answer, field);
+  std::from_chars(text.data(), text.data() + text.size(), minor);
   return minor;
 }
 

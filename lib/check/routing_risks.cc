@@ -4,29 +4,22 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "check/running_programs.h"
 #include "config/scheduler_config.h"
 #include "conventions/pod_marks.h"
 #include "conventions/scheduler_names.h"
+#include "input/manifests/json_field.h"
 #include "kubeapi/resources.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::check {
 namespace {
 
-// Returns null if the object has no such member.
-const nlohmann::json& memberOf(const nlohmann::json& object, const char* key) {
-  static const nlohmann::json kAbsent;
-  return object.contains(key) ? object[key] : kAbsent;
-}
-
-bool interceptsNewPods(const nlohmann::json& rule) {
+bool interceptsNewPods(const input::JsonField& rule) {
   const auto has = [&](const char* field, const char* value) {
-    const nlohmann::json& list = memberOf(rule, field);
-    return std::any_of(list.begin(), list.end(), [&](const nlohmann::json& each) {
-      return each == value || each == "*" || each == "*/*";
+    return std::ranges::any_of(rule[field].items(), [&](const input::JsonField& each) {
+      return each.text() == value || each.text() == "*" || each.text() == "*/*";
     });
   };
   return has("operations", "CREATE") && has("apiGroups", "") &&
@@ -183,15 +176,12 @@ RoutingRisks routingRisksOf(const CheckInput& input, const snapshot::Snapshot& s
 }
 
 std::vector<std::string> namespacesOfPodWebhooks(const std::string& configuration) {
-  const nlohmann::json object = nlohmann::json::parse(configuration, nullptr, false);
   std::vector<std::string> namespaces;
-  for (const nlohmann::json& webhook : memberOf(object, "webhooks")) {
-    const nlohmann::json& rules = memberOf(webhook, "rules");
-    const nlohmann::json& ns =
-        memberOf(memberOf(memberOf(webhook, "clientConfig"), "service"), "namespace");
-    if (ns.is_string() && memberOf(webhook, "failurePolicy") != "Ignore" &&
-        std::any_of(rules.begin(), rules.end(), interceptsNewPods))
-      namespaces.push_back(ns.get<std::string>());
+  for (const input::JsonField& webhook : input::JsonField(configuration)["webhooks"].items()) {
+    const std::string ns = webhook["clientConfig"]["service"]["namespace"].text();
+    if (!ns.empty() && webhook["failurePolicy"].text() != "Ignore" &&
+        std::ranges::any_of(webhook["rules"].items(), interceptsNewPods))
+      namespaces.push_back(ns);
   }
   return namespaces;
 }

@@ -6,6 +6,8 @@
 #include <array>
 #include <string_view>
 
+#include "kubeapi/encode.h"
+
 namespace stowage::explain {
 namespace {
 
@@ -59,24 +61,9 @@ Quantity quantityOf(const Symbol& resource, std::int64_t amount) {
                                                                 : Quantity::Format::kDecimalSi);
 }
 
-std::string_view effectText(kubeapi::TaintEffect effect) {
-  switch (effect) {
-    case kubeapi::TaintEffect::kNoSchedule:
-      return "NoSchedule";
-    case kubeapi::TaintEffect::kPreferNoSchedule:
-      return "PreferNoSchedule";
-    case kubeapi::TaintEffect::kNoExecute:
-      return "NoExecute";
-    case kubeapi::TaintEffect::kNone:
-    case kubeapi::TaintEffect::kUnknown:
-      break;
-  }
-  return "";
-}
-
 std::string taintText(const kubeapi::Taint& taint) {
   return fmt::format("{}{}{}:{}", taint.key.view(), taint.value.empty() ? "" : "=",
-                     taint.value.view(), effectText(taint.effect));
+                     taint.value.view(), kubeapi::nameOf(taint.effect));
 }
 
 std::string requirementText(const kubeapi::SelectorRequirement& requirement) {

@@ -22,7 +22,6 @@ kubeapi::Quantity quantityOf(const Symbol& resource, std::int64_t amount);
 
 // Returns a text such as "dedicated=gpu:NoSchedule", which `kubectl taint` accepts.
 std::string taintText(const kubeapi::Taint& taint);
-std::string_view effectText(kubeapi::TaintEffect effect);
 // Returns a text such as "app=web,tier in (a,b)", or "all pods" for an empty selector.
 std::string selectorText(const std::optional<kubeapi::LabelSelector>& selector);
 std::string requirementText(const kubeapi::SelectorRequirement& requirement);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "input/read/object_kinds.h"
 #include "kubeapi/json_scan.h"
 
 namespace stowage::rebalancing {
@@ -16,24 +17,12 @@ constexpr int kSamplesUntilHot = 3;
 constexpr double kRecoveryShare = 0.9;
 constexpr base::Duration kOldestSample = std::chrono::minutes(5);
 
-std::string_view memberOf(std::string_view object, std::string_view key) {
-  kubeapi::JsonScan scan(object);
-  while (scan.next()) {
-    if (scan.key() == key) return scan.value();
-  }
-  return {};
-}
-
-std::string textOf(std::string_view object, std::string_view key) {
-  return kubeapi::decodeJsonString(memberOf(object, key)).value_or("");
-}
-
 // Names a resource whose usage exceeds the given share of its threshold, or returns "".
 std::string excessOf(std::string_view usage, const kubeapi::Node& node,
                      const config::HotNodesConfig& config, double share) {
   for (const auto& [name, threshold] :
        {std::pair("cpu", config.cpu_percent), {"memory", config.memory_percent}}) {
-    const auto used = kubeapi::Quantity::parse(textOf(usage, name));
+    const auto used = kubeapi::Quantity::parse(input::textMember(usage, name));
     const kubeapi::Quantity* all = kubeapi::findResource(node.allocatable, name);
     if (!used || all == nullptr || all->milliValue() <= 0) continue;
     const double percent =
@@ -51,17 +40,18 @@ base::Result<std::vector<HotNodes::NewlyHot>> HotNodes::update(
   auto before = std::exchange(nodes_, {});
   std::vector<NewlyHot> newly_hot;
   bool any_recent = false;
-  kubeapi::JsonScan items(memberOf(json, "items"));
+  kubeapi::JsonScan items(input::jsonMember(json, "items"));
   while (items.next()) {
     const std::string_view item = items.value();
-    const auto node = objects.find<kubeapi::Node>({}, textOf(memberOf(item, "metadata"), "name"));
-    const auto time = base::parseTime(textOf(item, "timestamp"));
+    const std::string name = input::textMember(input::jsonMember(item, "metadata"), "name");
+    const auto node = objects.find<kubeapi::Node>({}, name);
+    const auto time = base::parseTime(input::textMember(item, "timestamp"));
     if (node == nullptr || !time || *time < now - kOldestSample) continue;
     any_recent = true;
     Streak streak = before[node->meta.name];
     const bool was_hot = streak.samples == kSamplesUntilHot;
     std::string excess =
-        excessOf(memberOf(item, "usage"), *node, config, was_hot ? kRecoveryShare : 1);
+        excessOf(input::jsonMember(item, "usage"), *node, config, was_hot ? kRecoveryShare : 1);
     if (excess.empty()) continue;
     if (!was_hot && *time != streak.last_sample) streak = {*time, streak.samples + 1};
     if (!was_hot && streak.samples == kSamplesUntilHot)

@@ -14,7 +14,6 @@ namespace {
 
 using base::Code;
 using base::Status;
-using kubeapi::group::ExclusiveTopology;
 using kubeapi::group::FailureDomain;
 using kubeapi::group::LeaderSpread;
 using kubeapi::group::QuorumSafe;

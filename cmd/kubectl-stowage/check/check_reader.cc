@@ -22,7 +22,6 @@ namespace {
 
 using Json = nlohmann::json;
 using k8sclient::resourcePath;
-using k8sclient::ResourceType;
 
 std::vector<std::string> excludedNamespaces(const Json& policy) {
   std::vector<std::string> names;

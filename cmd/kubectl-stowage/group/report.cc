@@ -19,7 +19,6 @@
 namespace stowage::kubectl {
 
 using statefulgroup::Member;
-using statefulgroup::MemberPhase;
 using statefulgroup::ShardView;
 
 namespace {

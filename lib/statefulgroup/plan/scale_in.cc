@@ -13,7 +13,6 @@
 
 namespace stowage::statefulgroup {
 
-using kubeapi::group::HookMode;
 using kubeapi::group::Retention;
 
 namespace {
