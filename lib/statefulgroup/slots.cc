@@ -48,16 +48,6 @@ int slotsNeeded(int voters) { return (std::max(voters, 0) + kSlotSize - 1) / kSl
 
 int safeVotersPerDomain(int voters) { return toleratedFailures(voters); }
 
-bool slotsAreSafe(std::span<const int> slots_of_voters) {
-  const auto counts = countBySlot(slots_of_voters);
-  int without = 0;
-  for (const int slot : slots_of_voters) without += slot < 0 ? 1 : 0;
-  // A voter may have been moved into an overfull slot, so its members can share a domain.
-  int largest = 0;
-  for (const auto& [slot, count] : counts) largest += (count + kSlotSize - 1) / kSlotSize;
-  return largest + without <= safeVotersPerDomain(static_cast<int>(slots_of_voters.size()));
-}
-
 int slotForNewVoter(std::span<const int> slots_of_others) {
   return firstFreeSlot(countBySlot(slots_of_others));
 }

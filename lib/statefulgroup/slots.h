@@ -21,10 +21,6 @@ int slotsNeeded(int voters);
 // How many voters of a shard one domain may hold: floor((V-1)/2).
 int safeVotersPerDomain(int voters);
 
-// Returns whether the slots keep every placement within safeVotersPerDomain(). A negative value
-// stands for a voter without a slot, which may be placed anywhere.
-bool slotsAreSafe(std::span<const int> slots_of_voters);
-
 // The slot of a new voter: the first one with fewer than three others. Voters that are created in
 // the order of their ordinals get floor(position/3).
 int slotForNewVoter(std::span<const int> slots_of_others);

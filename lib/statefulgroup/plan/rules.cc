@@ -1,19 +1,10 @@
 #include "statefulgroup/plan/rules.h"
 
-#include <fmt/format.h>
-
 #include <array>
 
 namespace stowage::statefulgroup {
 
 namespace {
-
-std::string_view needsText(Needs needs) {
-  constexpr std::array<std::string_view, 5> kTexts = {
-      "", "no pod is replaced above", "no member is removed above",
-      "no pod is deleted or restarted above", "no rule above acts or waits"};
-  return kTexts.at(static_cast<std::size_t>(needs));
-}
 
 // Repairs come first: they take nothing away from clients. A member that serves is only disrupted
 // when nothing is to be repaired and no other member is unavailable or being changed. The exception
@@ -104,13 +95,5 @@ constexpr std::array kRules = {
 }  // namespace
 
 std::span<const Rule> shardRules() { return kRules; }
-
-std::string shardRulesTable() {
-  std::string table = "| rule | applies to | needs | does | blocks |\n|---|---|---|---|---|\n";
-  for (const Rule& rule : kRules)
-    table += fmt::format("| `{}` | {} | {} | {} | {} |\n", rule.name, rule.applies_to,
-                         needsText(rule.needs), rule.does, rule.job == Job::kSync ? "" : "yes");
-  return table;
-}
 
 }  // namespace stowage::statefulgroup

@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <span>
-#include <string>
 #include <string_view>
 
 namespace stowage::statefulgroup {
@@ -44,8 +43,6 @@ struct Rule {
 
 // Returns the rules in the order in which they are applied.
 std::span<const Rule> shardRules();
-// Returns the rules as a Markdown table.
-std::string shardRulesTable();
 
 // adopt_pods.cc
 Outcome adoptPods(PlanDraft& draft);

@@ -1,8 +1,10 @@
 // Tests the planner's rules as they appear in the documentation and in the status of groups.
 #include "statefulgroup/plan/rules.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include <array>
 #include <cstdlib>
 #include <fstream>
 #include <set>
@@ -16,6 +18,19 @@ namespace {
 using statefulgroup::Rule;
 using statefulgroup::shardRules;
 
+std::string shardRulesTable() {
+  // It is indexed by statefulgroup::Needs.
+  constexpr std::array<std::string_view, 5> kNeeds = {
+      "", "no pod is replaced above", "no member is removed above",
+      "no pod is deleted or restarted above", "no rule above acts or waits"};
+  std::string table = "| rule | applies to | needs | does | blocks |\n|---|---|---|---|---|\n";
+  for (const Rule& rule : shardRules())
+    table += fmt::format("| `{}` | {} | {} | {} | {} |\n", rule.name, rule.applies_to,
+                         kNeeds.at(static_cast<std::size_t>(rule.needs)), rule.does,
+                         rule.job == statefulgroup::Job::kSync ? "" : "yes");
+  return table;
+}
+
 // With STOWAGE_UPDATE_GOLDEN=1 in the environment the page is written instead of compared.
 TEST(PlannerRules, AreDocumented) {
   const std::string begin = "<!-- rules: begin, written by stowage_statefulgroup_test -->\n";
@@ -26,7 +41,7 @@ TEST(PlannerRules, AreDocumented) {
   const std::size_t to = page.find("<!-- rules: end -->");
   ASSERT_NE(from, std::string::npos);
   ASSERT_NE(to, std::string::npos);
-  const std::string table = statefulgroup::shardRulesTable();
+  const std::string table = shardRulesTable();
   if (std::getenv("STOWAGE_UPDATE_GOLDEN") != nullptr) {
     std::ofstream(path) << page.substr(0, from) << begin << table << page.substr(to);
     return;

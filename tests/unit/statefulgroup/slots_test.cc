@@ -13,6 +13,18 @@
 namespace stowage::statefulgroup {
 namespace {
 
+// Returns whether the slots keep every placement within safeVotersPerDomain(). A negative value
+// stands for a voter without a slot, which may be placed anywhere.
+bool slotsAreSafe(const std::vector<int>& slots_of_voters) {
+  std::map<int, int> counts;
+  for (const int slot : slots_of_voters) ++counts[slot];
+  // A voter may have been moved into an overfull slot, so its members can share a domain.
+  int largest = 0;
+  for (const auto& [slot, count] : counts)
+    largest += slot < 0 ? count : (count + kSlotSize - 1) / kSlotSize;
+  return largest <= safeVotersPerDomain(static_cast<int>(slots_of_voters.size()));
+}
+
 // A slot is a set of up to three voters whose pods must run in different failure domains. This
 // function tries every such placement, and returns the most voters that end up in one domain.
 int worstDomain(const std::vector<int>& slots, int domains) {
