@@ -24,7 +24,7 @@ ReleaseCause releaseCauseOf(planning::Cause cause) {
 }
 
 // Returns a refusal that lies in the pod's budget, namespace or template.
-std::optional<BlockingPod> judgeSettings(const MoveRules& rules, const kubeapi::PodPtr& pod) {
+std::optional<BlockingPod> refusalBySettings(const MoveRules& rules, const kubeapi::PodPtr& pod) {
   const auto budgets = rules.disruption().evictions().budgetsOf(*pod);
   if (const auto& budget = *budgets.front();
       budgets.size() == 1 && !rules.disruption().releases().blocksPermanently(budget)) {
@@ -50,9 +50,9 @@ std::optional<ReleaseRefusal> whyWorkloadIsUnsettled(const MoveRules& rules,
   return std::nullopt;
 }
 
-BlockingPod judgeBlocking(const MoveRules& rules, const DrainSigns& signs,
-                          const kubeapi::PodPtr& pod) {
-  if (auto refused = judgeSettings(rules, pod)) return std::move(*refused);
+BlockingPod explainBlockingPod(const MoveRules& rules, const DrainSigns& signs,
+                               const kubeapi::PodPtr& pod) {
+  if (auto refused = refusalBySettings(rules, pod)) return std::move(*refused);
   if (signs.hasNoEvictor(*pod))
     return {pod, ReleaseRefusal{ReleaseCause::kWaiting,
                                 "its new pod starts when a drain tries to evict it"}};
@@ -87,7 +87,7 @@ std::optional<ReleaseRefusal> whyNeedsDrain(const MoveRules& rules, const DrainS
 
 std::optional<ReleaseRefusal> whyNotReleasedInDrain(const MoveRules& rules,
                                                     const kubeapi::PodPtr& pod) {
-  const auto refused = judgeSettings(rules, pod);
+  const auto refused = refusalBySettings(rules, pod);
   return refused ? refused->refusal : whyWorkloadIsUnsettled(rules, *pod);
 }
 
@@ -102,7 +102,7 @@ std::vector<BlockingPod> blockingPods(const MoveRules& rules, const DrainSigns& 
           snapshot::isGroupMember(*pod) || snapshot::releaseOf(*pod))
         continue;
       if (!rules.disruption().evictions().dryRun(*pod).refusal.empty())
-        found.push_back(judgeBlocking(rules, signs, pod));
+        found.push_back(explainBlockingPod(rules, signs, pod));
     }
   }
   std::ranges::sort(found, {}, [](const BlockingPod& each) {

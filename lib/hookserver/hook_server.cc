@@ -16,7 +16,7 @@ namespace {
 constexpr base::Duration kSwitchoverRemembered = std::chrono::seconds(10);
 
 // The operator counts a call of more than a second as slow.
-constexpr base::Duration kLongestHold = std::chrono::milliseconds(400);
+constexpr base::Duration kMaxWaitForRole = std::chrono::milliseconds(400);
 constexpr base::Duration kBetweenRoles = std::chrono::milliseconds(10);
 
 // A sidecar is small, and only the operator has something to ask.
@@ -120,7 +120,7 @@ base::Result<hooks::Role> HookServer::askRole() {
 
 // The pause is as long as the hook, which would otherwise take the CPU from the election.
 base::Result<hooks::Role> HookServer::awaitOtherRole() {
-  const base::SteadyTime deadline = clock_.now() + kLongestHold;
+  const base::SteadyTime deadline = clock_.now() + kMaxWaitForRole;
   std::optional<std::string> before;
   {
     const base::MutexLock lock(mutex_);

@@ -15,7 +15,7 @@ bool isHealthyForBudgets(const kubeapi::Pod& pod) {
   return condition != nullptr && condition->status.view() == "True";
 }
 
-bool releasesUnhealthyPods(const kubeapi::PodDisruptionBudget& budget) {
+bool allowsUnhealthyEvictions(const kubeapi::PodDisruptionBudget& budget) {
   return budget.unhealthy_pod_eviction_policy.view() == "AlwaysAllow" ||
          (budget.desired_healthy > 0 && budget.current_healthy >= budget.desired_healthy);
 }
@@ -64,7 +64,7 @@ EvictionApi::Answer EvictionApi::dryRun(const kubeapi::Pod& pod) const {
                         budgets[1]->meta.name.view()),
             nullptr};
   }
-  if (!isHealthyForBudgets(pod) && releasesUnhealthyPods(budget)) return {};
+  if (!isHealthyForBudgets(pod) && allowsUnhealthyEvictions(budget)) return {};
   if (budget.observed_generation < budget.meta.generation)
     return {fmt::format("the status of PodDisruptionBudget {} is out of date", name), nullptr};
   if (budget.disruptions_allowed <= 0 || budget.disrupted_pods.size() > kMaxDisruptedPods)

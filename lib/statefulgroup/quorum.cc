@@ -11,8 +11,8 @@ using kubeapi::group::Spec;
 
 namespace {
 
-// Returns the floor that the consensus type requires of two or more voters.
-int typeFloor(ConsensusType type, int voters) {
+// Returns the minimum that the consensus type requires of two or more voters.
+int requiredByConsensus(ConsensusType type, int voters) {
   switch (type) {
     case ConsensusType::kQuorum:
       return quorumOf(voters);
@@ -26,7 +26,7 @@ int typeFloor(ConsensusType type, int voters) {
 
 // P - (V - m), where P is `pods`.
 int budgetFor(const Spec& spec, int voters, int pods) {
-  return pods - (voters - floorOf(spec, voters));
+  return pods - (voters - requiredVoters(spec, voters));
 }
 
 int podsOf(const Spec& spec, const ShardSize& seen) {
@@ -36,7 +36,7 @@ int podsOf(const Spec& spec, const ShardSize& seen) {
 bool wantsBudget(const Spec& spec, int seen) {
   if (spec.disruption.budget == BudgetType::kNone) return false;
   const int voters = std::max(wantedVoters(spec), seen);
-  return voters > 1 || floorOf(spec, voters) > 0;
+  return voters > 1 || requiredVoters(spec, voters) > 0;
 }
 
 }  // namespace
@@ -54,26 +54,26 @@ int servingVoters(const Spec& spec) {
   return spec.consensus.type == ConsensusType::kQuorum ? quorumOf(voters) : std::min(voters, 1);
 }
 
-int floorOf(const Spec& spec, int voters) {
+int requiredVoters(const Spec& spec, int voters) {
   if (voters <= 0) return 0;
   const bool at_least = spec.disruption.budget == BudgetType::kMinAvailable;
   // disruption.minAvailable counts members without a vote as well.
   const int others = spec.replicas - wantedVoters(spec);
   const int min_available =
       at_least ? std::max(spec.disruption.min_available.value_or(0) - others, 0) : 0;
-  int floor = 0;
+  int minimum = 0;
   if (voters == 1) {
-    floor = spec.disruption.single_replica == SingleReplica::kBlock ? 1 : 0;
+    minimum = spec.disruption.single_replica == SingleReplica::kBlock ? 1 : 0;
   } else if (voters == 2 && at_least && spec.consensus.type == ConsensusType::kQuorum) {
-    floor = std::max(min_available, 1);
+    minimum = std::max(min_available, 1);
   } else {
-    floor = std::max(typeFloor(spec.consensus.type, voters), min_available);
+    minimum = std::max(requiredByConsensus(spec.consensus.type, voters), min_available);
   }
-  return std::min(std::max(floor, spec.consensus.min_healthy.value_or(0)), voters);
+  return std::min(std::max(minimum, spec.consensus.min_healthy.value_or(0)), voters);
 }
 
 bool sparesNoVoter(const Spec& spec) {
-  return floorOf(spec, wantedVoters(spec)) >= wantedVoters(spec);
+  return requiredVoters(spec, wantedVoters(spec)) >= wantedVoters(spec);
 }
 
 bool disruptsOneAtATime(const Spec& spec) {
@@ -81,7 +81,7 @@ bool disruptsOneAtATime(const Spec& spec) {
          spec.disruption.budget != BudgetType::kMinAvailable;
 }
 
-std::optional<int> podsForFloor(const Spec& spec, const ShardSize& seen) {
+std::optional<int> requiredPods(const Spec& spec, const ShardSize& seen) {
   if (!wantsBudget(spec, seen.voters)) return std::nullopt;
   const int pods = podsOf(spec, seen);
   const int wanted = wantedVoters(spec);
@@ -95,7 +95,7 @@ std::optional<int> podsForFloor(const Spec& spec, const ShardSize& seen) {
 }
 
 std::optional<int> minAvailable(const Spec& spec, const ShardSize& seen) {
-  const auto needed = podsForFloor(spec, seen);
+  const auto needed = requiredPods(spec, seen);
   if (!needed || !disruptsOneAtATime(spec)) return needed;
   return std::max(*needed, podsOf(spec, seen) - 1);
 }

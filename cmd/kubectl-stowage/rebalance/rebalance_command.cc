@@ -40,17 +40,17 @@ std::string stateOfOwnPlan(const rebalancing::Plan& plan, const rebalancing::Mov
 
 void noteAbsentControllers(const rebalancing::MoveRules& rules) {
   const auto& pods = rules.snapshot().objects.all<kubeapi::Pod>();
-  const auto unjudged = std::ranges::count_if(pods, [&](const kubeapi::PodPtr& pod) {
+  const auto affected = std::ranges::count_if(pods, [&](const kubeapi::PodPtr& pod) {
     if (kubeapi::controllerOf(pod->meta) == nullptr || !rules.isEligible(*pod)) return false;
     const rebalancing::WorkloadRef workload = rules.workloads().refOf(*pod);
     return snapshot::controllerResourceOf(workload.controller) != nullptr &&
            !rules.workloads().desiredReplicas(workload);
   });
-  if (unjudged == 0) return;
+  if (affected == 0) return;
   Session::complain(
       fmt::format("note: the files lack the controllers of {} pods, so the plan ignores their "
                   "replica counts, rollouts and retries; add: {}",
-                  unjudged,
+                  affected,
                   shell::kubectl("get deployments,replicasets,statefulsets,jobs -A -o json")
                       .savedAs("controllers.json")
                       .text()),

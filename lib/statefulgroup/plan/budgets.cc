@@ -93,8 +93,8 @@ void setWanted(const Spec& spec, const ShardView& shard, ObservedBudget& budget)
   // (docs/decisions/0029-budgets-and-catching-up.md).
   if (healthy > *budget.wanted) return;
   budget.wanted = budgetWith(minAvailable, spec, shard, behind + returning, restarts);
-  // While the shard has its floor, an unmet budget must not keep broken pods on a drained node.
-  if (healthy < budget.wanted && healthy >= budgetWith(podsForFloor, spec, shard, behind, restarts))
+  // While the shard has its minimum, an unmet budget must not keep broken pods on a drained node.
+  if (healthy < budget.wanted && healthy >= budgetWith(requiredPods, spec, shard, behind, restarts))
     budget.policy = UnhealthyEviction::kAlwaysAllow;
 }
 

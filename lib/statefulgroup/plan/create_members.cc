@@ -26,15 +26,15 @@ using kubeapi::group::StartupPolicy;
 
 namespace {
 
-bool isHeldAsEvicted(PlanDraft& draft, const Member& member) {
-  const auto wait = heldBackFor(member.evicted, draft.context.now);
+bool awaitsDisruptionController(PlanDraft& draft, const Member& member) {
+  const auto wait = recreationDelay(member.evicted, draft.context.now);
   if (wait) draft.requeueAfter(*wait);
   return wait.has_value();
 }
 
 // Returns why the member cannot be created now, or an empty string if it can.
 std::string creationObstacle(PlanDraft& draft, const Member& member) {
-  if (isHeldAsEvicted(draft, member))
+  if (awaitsDisruptionController(draft, member))
     return fmt::format("the disruption controller has not processed the eviction of pod {} yet",
                        draft.podOf(member));
   if (!member.other_owner.empty())
@@ -82,7 +82,7 @@ bool joinsOneByOne(PlanDraft& draft) {
       });
   const int voters = draft.shard.existingVoters() - static_cast<int>(joining);
   return draft.shard.availableVoters() > 0 &&
-         draft.shard.availableVoters() >= floorOf(draft.spec, voters);
+         draft.shard.availableVoters() >= requiredVoters(draft.spec, voters);
 }
 
 // A volume that no pod uses is the easiest to expand.

@@ -70,7 +70,7 @@ int votersFor(const ShardView& shard, const Spec& spec) {
 }
 
 int minAvailableVoters(const ShardView& shard, const Spec& spec) {
-  return floorOf(spec, votersFor(shard, spec));
+  return requiredVoters(spec, votersFor(shard, spec));
 }
 
 const Member* voterToWaitFor(const ShardView& shard, const Member& member, const Spec& spec) {
@@ -85,7 +85,7 @@ const Member* voterToWaitFor(const ShardView& shard, const Member& member, const
 }
 
 // A leaving member may be gone in a moment, or may stay for a long time. The shard must keep its
-// floor in both cases.
+// minimum in both cases.
 bool maySpare(const ShardView& shard, const Member& member, const Spec& spec) {
   if (voterToWaitFor(shard, member, spec) != nullptr) return false;
   const int leaving = static_cast<int>(
@@ -95,16 +95,17 @@ bool maySpare(const ShardView& shard, const Member& member, const Spec& spec) {
       }));
   const int others = availableWithout(shard, member);
   const int voters = votersFor(shard, spec);
-  return others + leaving >= floorOf(spec, voters) && others >= floorOf(spec, voters - leaving);
+  return others + leaving >= requiredVoters(spec, voters) &&
+         others >= requiredVoters(spec, voters - leaving);
 }
 
 bool mayLeave(const ShardView& shard, const Member& member, const Spec& spec) {
   const int voters = votersFor(shard, spec);
   // Removing an unavailable member does not reduce the available voters.
   const int available = member.agent.behind ? shard.availableVoters() : shard.votersInSync();
-  const bool has_floor = !member.available() || available >= floorOf(spec, voters);
-  if (!member.voter) return has_floor;
-  return has_floor && availableWithout(shard, member) >= floorOf(spec, voters - 1);
+  const bool has_minimum = !member.available() || available >= requiredVoters(spec, voters);
+  if (!member.voter) return has_minimum;
+  return has_minimum && availableWithout(shard, member) >= requiredVoters(spec, voters - 1);
 }
 
 bool hasBegunToLeave(const Member& member, const Spec& spec) {

@@ -23,7 +23,7 @@ std::vector<const Member*> inUpdateOrder(const ShardView& shard, const kubeapi::
 int availableWithout(const ShardView& shard, const Member& member);
 // The number of existing or of desired voters, whichever is larger.
 int votersFor(const ShardView& shard, const kubeapi::group::Spec& spec);
-// The shard's minAvailable: floorOf() (quorum.h) of votersFor().
+// The shard's minAvailable: requiredVoters() (quorum.h) of votersFor().
 int minAvailableVoters(const ShardView& shard, const kubeapi::group::Spec& spec);
 // Returns a voter that must recover first, because only one available member is disrupted at a time
 // (disruptsOneAtATime() in quorum.h), or null. Repairs wait for nobody: that is if `member` is
@@ -32,9 +32,9 @@ const Member* voterToWaitFor(const ShardView& shard, const Member& member,
                              const kubeapi::group::Spec& spec);
 // Whether the shard can spare that member for a while.
 bool maySpare(const ShardView& shard, const Member& member, const kubeapi::group::Spec& spec);
-// Returns whether the member can be removed permanently. The shard must meet its floor now, and the
-// remaining members must meet the floor of the smaller shard. This lets two voters become one.
-// It ignores voterToWaitFor(), because those voters may need this member's node or quota.
+// Returns whether the member can be removed permanently. The shard must meet its minimum now, and
+// the remaining members must meet the minimum of the smaller shard. This lets two voters become
+// one. It ignores voterToWaitFor(), because those voters may need this member's node or quota.
 bool mayLeave(const ShardView& shard, const Member& member, const kubeapi::group::Spec& spec);
 
 // An agent may have removed the member from the consensus already: its pod is deleted even if the

@@ -58,14 +58,14 @@ ShardContext contextOf(const ObservedGroup& view, std::size_t i, const std::stri
                        .now = view.now,
                        .disruption_obstacle = disruptionObstacle(view, i),
                        .restart_obstacle = restartObstacle(view.budgets.shards[i], view.shards[i]),
-                       .update_obstacle = view.held.empty()
+                       .update_obstacle = view.frozen_because.empty()
                                               ? Obstacle{halted, Wait::kForHaltedRollout}
-                                              : Obstacle{view.held},
+                                              : Obstacle{view.frozen_because},
                        .current = view.targets.current,
                        .update = view.targets.update,
                        .update_requested_at = view.update_requested_at,
                        .revisions = &view.observed.revisions,
-                       .halted = !halted.empty() || !view.held.empty()};
+                       .halted = !halted.empty() || !view.frozen_because.empty()};
   return context;
 }
 

@@ -27,7 +27,7 @@ struct ObservedGroup {
   Symbol rolled_back_from = {};
   // Why members must keep their revisions. It is set while the current template is not known to be
   // valid.
-  std::string held = {};
+  std::string frozen_because = {};
   // The state of the rollout (rollout.h), computed once for all members.
   bool at_rest = false;
   std::optional<WallTime> rollout_began = {};

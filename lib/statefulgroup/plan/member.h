@@ -1,5 +1,5 @@
 // Member: one replica of a shard as the operator sees it: its phase, since when, and at which
-// revision. viewShards() computes all of it, and only RevisionControl::holdMembers() changes the
+// revision. viewShards() computes all of it, and only RevisionControl::freezeMembers() changes the
 // target afterwards. The rules only read it. Plain values.
 #pragma once
 

@@ -21,7 +21,7 @@ namespace {
 
 // An agent reports the result of a slow health gate once, and runs the gate again for the next
 // call. So the result must last until the budget is raised and slow sync checks have ended.
-constexpr base::Duration kSlowGateHolds = std::chrono::seconds(30);
+constexpr base::Duration kSlowGateLifetime = std::chrono::seconds(30);
 
 // Returns the latest attempt of this reconcile, or nullptr.
 const HookAttempt* attemptOf(const HookInput& input, HookVerb verb) {
@@ -66,7 +66,7 @@ NextCall nextOfHealthGate(const HookInput& input, const Spec& spec) {
     return {};
   const HookCall* gate = input.calls.find(goal.member.replica, HookVerb::kPreDisruption, goal.id);
   if (gate != nullptr && gate->slow_success_at &&
-      input.now - *gate->slow_success_at < kSlowGateHolds)
+      input.now - *gate->slow_success_at < kSlowGateLifetime)
     return {};
   return {HookStep::kCall, callAbout(goal, HookVerb::kPreDisruption, goal.id), &goal.member};
 }

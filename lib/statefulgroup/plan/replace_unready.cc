@@ -84,7 +84,7 @@ int votersBefore(const PlanDraft& draft) {
 }
 
 // A partition holds the member at a revision at which no member of its shard has served.
-bool isHeldAtUnprovenRevision(const PlanDraft& draft, const Member& member) {
+bool isPinnedToUnprovenRevision(const PlanDraft& draft, const Member& member) {
   return !(member.revisions.target == draft.context.update) && member.revisions.served.empty() &&
          !member.revisions.target_serves && !member.hasServed();
 }
@@ -138,7 +138,7 @@ Outcome replaceUnreadyPods(PlanDraft& draft) {
     }
     if (keepsDeletedVolume(draft, member)) continue;
     const Symbol next =
-        !asked && isHeldAtUnprovenRevision(draft, member) ? draft.context.current : Symbol();
+        !asked && isPinnedToUnprovenRevision(draft, member) ? draft.context.current : Symbol();
     draft.act(RemovePod{member.replica, member.pod, Removal::kDelete, false, {}, true, next},
               asked ? "a new pod was asked for"
                     : "the pod has not been ready for longer than memberReadyTimeoutSeconds",

@@ -44,7 +44,7 @@ Outcome replaceVolumes(PlanDraft& draft) {
       step.claims.push_back(claim.claim);
     }
     if (step.claims.empty()) continue;
-    // A terminating pod may hang on a silent node; the floor is checked when it is gone.
+    // A terminating pod may hang on a silent node; the minimum is checked when it is gone.
     const auto terminating = std::find_if(draft.shard.members.begin(), draft.shard.members.end(),
                                           [](const Member& other) { return isTerminating(other); });
     if (terminating != draft.shard.members.end()) {

@@ -64,7 +64,7 @@ bool isLastSpare(const PlanDraft& draft, const Member& member) {
     return since && draft.context.now - *since >= membershipTimeoutOf(draft.spec);
   });
   return stuck && availableWithout(draft.shard, member) - 1 <
-                      floorOf(draft.spec, draft.shard.knownVoters() - 1);
+                      requiredVoters(draft.spec, draft.shard.knownVoters() - 1);
 }
 
 // Most members are created at once. When one is not, a quota may be used up.

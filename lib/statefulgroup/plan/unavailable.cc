@@ -138,7 +138,7 @@ bool Member::hasServed() const {
   return statefulgroup::hasServed(*this, history.unavailable_since);
 }
 
-std::optional<base::Duration> heldBackFor(std::optional<WallTime> evicted, WallTime now) {
+std::optional<base::Duration> recreationDelay(std::optional<WallTime> evicted, WallTime now) {
   if (!evicted) return std::nullopt;
   const base::Duration since = now - *evicted;
   // Ignore a time far in the future, so that a wrong clock cannot cause a long wait.

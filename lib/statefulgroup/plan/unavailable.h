@@ -57,6 +57,6 @@ bool hasServed(const Member& member, WallTime unavailable_since);
 // disruption controller tracks evicted pods by name. If a pod is recreated before the controller
 // has seen the deletion, the new pod counts as evicted, which blocks other evictions for two
 // minutes. Source: kube-controller-manager 1.36, pkg/controller/disruption, DeletionTimeout.
-std::optional<base::Duration> heldBackFor(std::optional<WallTime> evicted, WallTime now);
+std::optional<base::Duration> recreationDelay(std::optional<WallTime> evicted, WallTime now);
 
 }  // namespace stowage::statefulgroup

@@ -56,8 +56,8 @@ std::optional<ReconcileResult> syncFinalizer(const GroupContext& context) {
   return ReconcileResult{ReconcileResult::Kind::kRequeueAfter, kRequeueSoon, {}};
 }
 
-std::optional<ReconcileResult> releaseGroup(const GroupContext& context, bool claims_synced,
-                                            ResultBuilder& result) {
+std::optional<ReconcileResult> finalizeGroup(const GroupContext& context, bool claims_synced,
+                                             ResultBuilder& result) {
   if (!hasFinalizer(context.group)) return ReconcileResult{};
   // kubectl delete --cascade=orphan: the pods stay, without an owner.
   const bool orphaning = hasNamed(context.group.meta.finalizers, "orphan");

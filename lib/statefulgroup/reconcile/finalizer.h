@@ -15,8 +15,9 @@ std::optional<controlloop::ReconcileResult> syncFinalizer(const GroupContext& co
 
 // The group is being deleted: removes the finalizer once no pod is left. `claims_synced`: all
 // claims have the owner references that decide whether they are deleted with the group.
-std::optional<controlloop::ReconcileResult> releaseGroup(const GroupContext& context,
-                                                         bool claims_synced, ResultBuilder& result);
+std::optional<controlloop::ReconcileResult> finalizeGroup(const GroupContext& context,
+                                                          bool claims_synced,
+                                                          ResultBuilder& result);
 
 bool hasFinalizer(const kubeapi::StatefulGroup& group);
 

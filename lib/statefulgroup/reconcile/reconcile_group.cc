@@ -25,16 +25,16 @@ namespace {
 
 ObservedGroup viewGroup(const GroupContext& context, const RevisionControl& revisions,
                         ResultBuilder& result) {
-  const bool held = !revisions.heldBecause().empty();
+  const bool frozen = !revisions.frozenBecause().empty();
   if (const Symbol& update = revisions.targets().update;
       !(context.memory.rollout.revision == update))
     context.memory.rollout = {update};
   InPlaceUpdates updates(context, revisions.history());
   ObservedGroup group = observeGroup(
       context.observed, context.names, revisions.targets(), context.now,
-      [&](const Member& member) { return held ? InPlace::kNo : updates.updateMethodOf(member); });
-  if (held) revisions.holdMembers(group);
-  group.held = held ? revisions.heldBecause() : updates.failure();
+      [&](const Member& member) { return frozen ? InPlace::kNo : updates.updateMethodOf(member); });
+  if (frozen) revisions.freezeMembers(group);
+  group.frozen_because = frozen ? revisions.frozenBecause() : updates.failure();
   if (!updates.failure().empty()) result.fail(updates.failure());
   findBudgetDrift(context, group);
   return group;
@@ -91,7 +91,7 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
   ResultBuilder result(stop);
   if (mode == GroupMode::kStopping) {
     const bool claims_synced = ClaimOwnership(context, result).sync();
-    if (auto end = releaseGroup(context, claims_synced, result)) return *end;
+    if (auto end = finalizeGroup(context, claims_synced, result)) return *end;
   } else if (!context.group.unreadable.empty()) {
     return reconcileUnreadable(context, result);
   } else if (mode != GroupMode::kPaused) {
@@ -117,7 +117,7 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
   }
   PlanExecutor executor(context, group, revisions.history(), stop, result);
   if (mode != GroupMode::kPaused && confirmStop(context, plan, result)) executor.run(plan);
-  if (mode == GroupMode::kRunning && revisions.heldBecause().empty()) revisions.deleteOld(group);
+  if (mode == GroupMode::kRunning && revisions.frozenBecause().empty()) revisions.deleteOld(group);
 
   const ExecutionReport& report = executor.report();
   if (mode == GroupMode::kRunning && statusCanWait(group, report, context.group.spec)) {

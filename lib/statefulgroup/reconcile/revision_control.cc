@@ -83,12 +83,12 @@ std::optional<ReconcileResult> RevisionControl::sync() {
         return renumber(*choice.revision);
       case RevisionChoice::Kind::kCreate: {
         if (auto end = create(choice)) return end;
-        if (!held_.empty()) return std::nullopt;
+        if (!frozen_because_.empty()) return std::nullopt;
         ++collisions_;  // the name is taken
         break;
       }
       case RevisionChoice::Kind::kBlocked:
-        hold(choice.problem.message());
+        freeze(choice.problem.message());
         template_check_.message = choice.problem.message();
         if (choice.problem.code() == base::Code::kInvalidArgument)
           template_check_.state = TemplateCheck::State::kRejected;
@@ -153,15 +153,15 @@ Answer RevisionControl::recreate(const Revision& revision) {
   return context_.writes.create(Resource::kRevisions, name, render(context_.group, revision));
 }
 
-// If this returns nullopt without setting `held_`, another revision has the name.
+// If this returns nullopt without setting `frozen_because_`, another revision has the name.
 std::optional<ReconcileResult> RevisionControl::create(const RevisionChoice& choice) {
   template_check_ = tryTemplate(*choice.revision);
   if (template_check_.state == TemplateCheck::State::kUnknown) {
-    holdAfterFailure("trying the template: " + template_check_.message);
+    freezeAfterFailure("trying the template: " + template_check_.message);
     return std::nullopt;
   }
   if (template_check_.state == TemplateCheck::State::kRejected) {
-    hold("the API server accepts no pod of the template");
+    freeze("the API server accepts no pod of the template");
     result_.requeueAfter(kRequeueAfterRejection);
     return std::nullopt;
   }
@@ -170,7 +170,7 @@ std::optional<ReconcileResult> RevisionControl::create(const RevisionChoice& cho
       context_.writes.create(Resource::kRevisions, name, render(context_.group, *choice.revision));
   if (answer.code == base::Code::kAlreadyExists) return std::nullopt;
   if (!answer.ok()) {
-    holdAfterFailure("creating revision " + name + ": " + answer.message);
+    freezeAfterFailure("creating revision " + name + ": " + answer.message);
     return std::nullopt;
   }
   return ReconcileResult{ReconcileResult::Kind::kRequeueAfter, kRequeueSoon, {}};
@@ -185,22 +185,22 @@ void RevisionControl::keepTargets() {
   targets_.current = known(context_.group.status.current_revision);
 }
 
-// Members keep their revisions (holdMembers()); a new member gets the last one that was fully
+// Members keep their revisions (freezeMembers()); a new member gets the last one that was fully
 // rolled out.
-void RevisionControl::hold(const std::string& why) {
+void RevisionControl::freeze(const std::string& why) {
   keepTargets();
   if (!targets_.current.empty()) targets_.update = targets_.current;
-  held_ = why;
+  frozen_because_ = why;
 }
 
 // The rest of the reconcile goes on, and the revision is tried again.
-void RevisionControl::holdAfterFailure(const std::string& why) {
-  hold(why);
+void RevisionControl::freezeAfterFailure(const std::string& why) {
+  freeze(why);
   template_check_ = {TemplateCheck::State::kUnknown, why};
   result_.fail(why);
 }
 
-void RevisionControl::holdMembers(ObservedGroup& group) const {
+void RevisionControl::freezeMembers(ObservedGroup& group) const {
   for (ShardView& shard : group.shards) {
     for (Member& member : shard.members) {
       if (history_.find(member.revisions.next.view()) != nullptr)

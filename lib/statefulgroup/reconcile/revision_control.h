@@ -31,9 +31,9 @@ class RevisionControl {
   [[nodiscard]] const TemplateCheck& templateCheck() const { return template_check_; }
   [[nodiscard]] int collisions() const { return collisions_; }
   // Returns why members must keep their revisions, or an empty string if they follow the spec.
-  [[nodiscard]] const std::string& heldBecause() const { return held_; }
+  [[nodiscard]] const std::string& frozenBecause() const { return frozen_because_; }
   // Makes each member's current revision its target, if that revision still exists.
-  void holdMembers(ObservedGroup& group) const;
+  void freezeMembers(ObservedGroup& group) const;
 
   // Deletes the unused revisions that exceed spec.revisionHistoryLimit.
   void deleteOld(const ObservedGroup& group);
@@ -46,8 +46,8 @@ class RevisionControl {
   void markPendingRevision(const Revision& revision);
   Answer recreate(const Revision& revision);
   void keepTargets();
-  void hold(const std::string& why);
-  void holdAfterFailure(const std::string& why);
+  void freeze(const std::string& why);
+  void freezeAfterFailure(const std::string& why);
   TemplateCheck tryTemplate(const Revision& revision);
   TemplateCheck tryTemplate(const Revision& revision, int shard);
   [[nodiscard]] Preconditions preconditionsOfRevision(const std::string& name) const;
@@ -58,7 +58,7 @@ class RevisionControl {
   Targets targets_;
   TemplateCheck template_check_;
   int collisions_ = 0;
-  std::string held_;
+  std::string frozen_because_;
 };
 
 }  // namespace stowage::statefulgroup

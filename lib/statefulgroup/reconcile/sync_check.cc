@@ -20,7 +20,7 @@ constexpr base::Duration kProblemPeriod = std::chrono::seconds(10);
 constexpr base::Duration kMaxSyncCheckDuration = std::chrono::seconds(30);
 constexpr base::Duration kSyncRetry = std::chrono::seconds(1);
 // Slow agents do not all answer in one reconcile, so their answers must hold for a while.
-constexpr base::Duration kSlowAnswerHolds = std::chrono::seconds(10);
+constexpr base::Duration kSlowAnswerLifetime = std::chrono::seconds(10);
 // Limits the checks in one reconcile, because a new leader gets its label only in the next one.
 constexpr base::Duration kSyncChecksAtOnce = std::chrono::milliseconds(200);
 
@@ -117,7 +117,7 @@ ActionResult SyncCheck::confirmOthers(const Member& member, const ShardView& sha
         !wasConfirmed(other, context_.group.spec))
       continue;
     const SyncRecord& record = syncRecordOf(other);
-    if (record.slowly_confirmed && context_.now - record.checked < kSlowAnswerHolds) continue;
+    if (record.slowly_confirmed && context_.now - record.checked < kSlowAnswerLifetime) continue;
     const HookAnswer answer = askWhetherInSync(other);
     if (answer.kind == HookAnswer::Kind::kRefused || answer.kind == HookAnswer::Kind::kFailed)
       return markAsBehind(other, answer);

@@ -77,7 +77,7 @@ class Judge {
     }
   }
 
-  void judgeMember(const Member& member, bool at_floor) {
+  void judgeMember(const Member& member, bool at_minimum) {
     const std::string what =
         fmt::format("{} is {}", Names(group_).pod(member.replica), phaseText(member));
     unavailable_.add(what);
@@ -88,7 +88,7 @@ class Judge {
     overdue_.add(cause.empty() ? what : what + ": " + cause);
     if (step_.empty()) step_ = manualRecoveryHint(member, group_);
     node_lost_ = node_lost_ || on_lost_node;
-    at_floor_ = at_floor_ || at_floor;
+    at_minimum_ = at_minimum_ || at_minimum;
   }
 
   void judgeCatchingUp(const Member& member) {
@@ -126,7 +126,7 @@ class Judge {
     if (node_lost_) return "NodeLost";
     if (volume_lost_) return "VolumeLost";
     if (claims_.count > 0) return std::string(kClaimTerminating);
-    return at_floor_ ? "AtQuorumFloor" : "MemberUnready";
+    return at_minimum_ ? "AtQuorumFloor" : "MemberUnready";
   }
 
   const ObservedGroup& view_;
@@ -141,7 +141,7 @@ class Judge {
   std::string step_;                        // for the first overdue member that needs a person
   bool node_lost_ = false;
   bool volume_lost_ = false;
-  bool at_floor_ = false;
+  bool at_minimum_ = false;
   std::optional<Duration> requeue_after_;
 };
 

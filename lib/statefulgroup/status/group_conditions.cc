@@ -92,7 +92,7 @@ class Conditions {
     return !had_leader && available != nullptr && available->status == "True";
   }
 
-  [[nodiscard]] std::vector<int> belowFloor() const {
+  [[nodiscard]] std::vector<int> belowMinimum() const {
     std::vector<int> shards;
     for (const ShardView& shard : view_.shards) {
       if (mustServe(shard) && workingVoters(shard, view_) < neededVoters(shard, group_).healthy)
@@ -183,7 +183,7 @@ class Conditions {
     if (mode == GroupMode::kStopping) return {"False", "Terminating", waitsFor()};
     if (input_.template_check.state == TemplateCheck::State::kRejected)
       return {"False", "TemplateInvalid", input_.template_check.message};
-    if (const auto below = belowFloor(); !below.empty() && wasFormed(group_))
+    if (const auto below = belowMinimum(); !below.empty() && wasFormed(group_))
       return {"False", "QuorumLost", explained("too few available members", below)};
     // The members still follow the template before this one.
     if (mode == GroupMode::kRunning &&
@@ -229,7 +229,7 @@ class Conditions {
   Finding available() {
     if (input_.plan.mode == GroupMode::kHibernated) return {"False", "Hibernated", ""};
     if (input_.plan.mode == GroupMode::kStopping) return {"False", "Terminating", ""};
-    if (const auto below = belowFloor(); !below.empty())
+    if (const auto below = belowMinimum(); !below.empty())
       return {"False", wasFormed(group_) ? "QuorumLost" : "Forming",
               explained("too few available members", below)};
     if (const auto idle = notServing(); !idle.empty())

@@ -43,9 +43,9 @@ NeededVoters neededVoters(const ShardView& shard, const kubeapi::StatefulGroup& 
     const auto left = static_cast<int>(std::ranges::count_if(
         shard.members, [&](const Member& member) { return hasLeftShard(member, spec); }));
     const int counted = std::max(shard.wanted ? wantedVoters(spec) : 0, shard.knownVoters() - left);
-    return {floorOf(spec, counted), servingVoters(spec)};
+    return {requiredVoters(spec, counted), servingVoters(spec)};
   }
-  return {floorOf(spec, voters),
+  return {requiredVoters(spec, voters),
           spec.consensus.type == ConsensusType::kQuorum ? quorumOf(voters) : 1};
 }
 

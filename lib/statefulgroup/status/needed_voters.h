@@ -1,4 +1,4 @@
-// How many voters a shard needs today, for its status. Unlike the floor for disruptions, this
+// How many voters a shard needs today, for its status. Unlike the minimum for disruptions, this
 // leaves out members that a scale-out has yet to bring up: a growing shard has lost nothing. Pure.
 #pragma once
 

@@ -34,43 +34,43 @@ TEST(Quorum, IsAMajority) {
 
 // The floor is the number of a shard's voters that must stay available.
 TEST(Floor, FollowsTheTypeOfConsensus) {
-  EXPECT_EQ(floorOf(specOf(3), 3), 2);
-  EXPECT_EQ(floorOf(specOf(5), 5), 3);
-  EXPECT_EQ(floorOf(specOf(2, ConsensusType::kPrimaryReplica), 2), 1);
-  EXPECT_EQ(floorOf(specOf(3, ConsensusType::kPrimaryReplica), 3), 2);
-  EXPECT_EQ(floorOf(specOf(2, ConsensusType::kNone), 2), 1);
-  EXPECT_EQ(floorOf(specOf(4, ConsensusType::kNone), 4), 3);
-  EXPECT_EQ(floorOf(specOf(3), 0), 0);
+  EXPECT_EQ(requiredVoters(specOf(3), 3), 2);
+  EXPECT_EQ(requiredVoters(specOf(5), 5), 3);
+  EXPECT_EQ(requiredVoters(specOf(2, ConsensusType::kPrimaryReplica), 2), 1);
+  EXPECT_EQ(requiredVoters(specOf(3, ConsensusType::kPrimaryReplica), 3), 2);
+  EXPECT_EQ(requiredVoters(specOf(2, ConsensusType::kNone), 2), 1);
+  EXPECT_EQ(requiredVoters(specOf(4, ConsensusType::kNone), 4), 3);
+  EXPECT_EQ(requiredVoters(specOf(3), 0), 0);
 }
 
 TEST(Floor, MinHealthyAndMinAvailableRaiseItButNeverLowerIt) {
   Spec spec = specOf(5);
   spec.consensus.min_healthy = 4;
-  EXPECT_EQ(floorOf(spec, 5), 4);
+  EXPECT_EQ(requiredVoters(spec, 5), 4);
   spec.consensus.min_healthy = 9;
-  EXPECT_EQ(floorOf(spec, 5), 5);
+  EXPECT_EQ(requiredVoters(spec, 5), 5);
   spec = specOf(5);
   spec.disruption.budget = BudgetType::kMinAvailable;
   spec.disruption.min_available = 1;
-  EXPECT_EQ(floorOf(spec, 5), 3);
+  EXPECT_EQ(requiredVoters(spec, 5), 3);
   spec.disruption.min_available = 4;
-  EXPECT_EQ(floorOf(spec, 5), 4);
+  EXPECT_EQ(requiredVoters(spec, 5), 4);
 }
 
 TEST(Floor, OneOfTwoVotersMayBeMissingIfMinAvailableAllowsIt) {
   Spec spec = specOf(2);
-  EXPECT_EQ(floorOf(spec, 2), 2);
+  EXPECT_EQ(requiredVoters(spec, 2), 2);
   spec.disruption.budget = BudgetType::kMinAvailable;
   spec.disruption.min_available = 1;
-  EXPECT_EQ(floorOf(spec, 2), 1);
+  EXPECT_EQ(requiredVoters(spec, 2), 1);
 }
 
 TEST(Floor, ASingleVoterMustStayUnlessSingleReplicaIsAllow) {
   Spec spec = specOf(1);
-  EXPECT_EQ(floorOf(spec, 1), 1);
+  EXPECT_EQ(requiredVoters(spec, 1), 1);
   EXPECT_EQ(minAvailable(spec, {}), 1);
   spec.disruption.single_replica = SingleReplica::kAllow;
-  EXPECT_EQ(floorOf(spec, 1), 0);
+  EXPECT_EQ(requiredVoters(spec, 1), 0);
   EXPECT_EQ(minAvailable(spec, {}), std::nullopt);
 }
 
@@ -95,7 +95,7 @@ TEST(Budget, DoesNotShrinkWithTheExistingPods) {
   EXPECT_EQ(minAvailable(five, {3, 3, 3}), 4);
   EXPECT_EQ(minAvailable(five, {4, 4, 4}), 4);
   EXPECT_EQ(minAvailable(five, {5, 5, 5}), 4);
-  EXPECT_EQ(podsForFloor(five, {5, 5, 5}), 3);
+  EXPECT_EQ(requiredPods(five, {5, 5, 5}), 3);
   EXPECT_EQ(minAvailable(three, {5, 5, 5}), 4);
   EXPECT_EQ(minAvailable(three, {4, 4, 5}), 4);
 }
@@ -123,7 +123,7 @@ Spec anySpec() {
 RC_GTEST_PROP(Floor, KeepsAQuorumAndIsReachable, ()) {
   const Spec spec = anySpec();
   const int voters = *rc::gen::inRange(2, 12);
-  const int floor = floorOf(spec, voters);
+  const int floor = requiredVoters(spec, voters);
   RC_ASSERT(floor <= voters);
   if (spec.consensus.type == ConsensusType::kQuorum && voters > 2) {
     RC_ASSERT(floor >= quorumOf(voters));
@@ -142,9 +142,9 @@ RC_GTEST_PROP(Budget, AllowedDisruptionsKeepTheMinimumOfVoters, ()) {
   const int pods = std::max(seen.members, seen.pods);
   // In the worst case, as many pods are unavailable as the budget allows, and all are voters.
   const int missing = std::max(0, pods - *budget);
-  RC_ASSERT(voters - missing >= floorOf(spec, voters));
+  RC_ASSERT(voters - missing >= requiredVoters(spec, voters));
   if (wantedVoters(spec) > 1 && pods >= spec.replicas) {
-    RC_ASSERT(wantedVoters(spec) - missing >= floorOf(spec, wantedVoters(spec)));
+    RC_ASSERT(wantedVoters(spec) - missing >= requiredVoters(spec, wantedVoters(spec)));
   }
 }
 
@@ -155,11 +155,11 @@ RC_GTEST_PROP(Budget, AllowsSeveralDisruptionsOnlyForAQuorumWithMinAvailable, ()
   // With gcc, RapidCheck cannot compare optional values.
   constexpr int kNoBudget = -1;
   const int budget = minAvailable(spec, seen).value_or(kNoBudget);
-  const int for_floor = podsForFloor(spec, seen).value_or(kNoBudget);
-  RC_ASSERT(budget >= for_floor);
+  const int for_minimum = requiredPods(spec, seen).value_or(kNoBudget);
+  RC_ASSERT(budget >= for_minimum);
   if (spec.consensus.type == ConsensusType::kQuorum &&
       spec.disruption.budget == BudgetType::kMinAvailable) {
-    RC_ASSERT(budget == for_floor);
+    RC_ASSERT(budget == for_minimum);
   } else {
     RC_ASSERT(budget >= std::max({spec.replicas, seen.members, seen.pods}) - 1);
   }
@@ -183,14 +183,14 @@ TEST(Budget, IncludesLearnersAmongTheAvailablePods) {
   spec.consensus.voters = 3;
   spec.disruption.budget = kubeapi::group::BudgetType::kMinAvailable;
   spec.disruption.min_available = 3;
-  EXPECT_EQ(floorOf(spec, 3), 2);
+  EXPECT_EQ(requiredVoters(spec, 3), 2);
   EXPECT_EQ(minAvailable(spec, {3, 5, 5}), 4);
   // At least one of two voters must always remain available.
   spec = specOf(3);
   spec.consensus.voters = 2;
   spec.disruption.budget = kubeapi::group::BudgetType::kMinAvailable;
   spec.disruption.min_available = 1;
-  EXPECT_EQ(floorOf(spec, 2), 1);
+  EXPECT_EQ(requiredVoters(spec, 2), 1);
 }
 
 // Members are added and removed one at a time. The budget that is published before a step must
@@ -206,7 +206,7 @@ RC_GTEST_PROP(Budget, IsRaisedBeforeAStepAndLoweredAfterIt, ()) {
     const int published = *minAvailable(spec, now);
     for (const ShardSize& at : {now, next}) {
       const int missing = std::max(0, std::max(at.members, at.pods) - published);
-      RC_ASSERT(at.voters - missing >= floorOf(spec, at.voters));
+      RC_ASSERT(at.voters - missing >= requiredVoters(spec, at.voters));
     }
     now = next;
   };
@@ -219,7 +219,7 @@ RC_GTEST_PROP(Budget, IsRaisedBeforeAStepAndLoweredAfterIt, ()) {
     step({now.voters - 1, now.members - 1, now.pods});
     step({now.voters, now.members, now.pods - 1});
   }
-  RC_ASSERT(*podsForFloor(spec, now) == quorumOf(to));
+  RC_ASSERT(*requiredPods(spec, now) == quorumOf(to));
   RC_ASSERT(*minAvailable(spec, now) == to - 1);
 }
 

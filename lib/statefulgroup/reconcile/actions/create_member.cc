@@ -23,7 +23,7 @@ ActionResult checkNotEvicted(const ActionContext& context, Replica replica) {
       decode<kubeapi::PodDisruptionBudget>(context.writes.get(Resource::kBudgets, name));
   if (budget == nullptr) return {};
   const auto* evicted = kubeapi::findDisrupted(*budget, Symbol(context.names.pod(replica)));
-  if (evicted == nullptr || !heldBackFor(evicted->since, context.now)) return {};
+  if (evicted == nullptr || !recreationDelay(evicted->since, context.now)) return {};
   context.writes.expectInCache(Resource::kBudgets, name);
   return {End::kStale, {}};
 }
