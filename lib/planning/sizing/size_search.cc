@@ -27,6 +27,18 @@ constexpr double kRoundingSlack = 1e-9;
 // addresses and licences, which no price here includes.
 constexpr double kMinUsableShare = 0.5;
 constexpr std::size_t kMaxNodeGrowth = 2;
+// One larger node could hold the pods of a pool, but its failure would stop all of them.
+constexpr double kMinNodesForFailover = 2;
+
+// Pods do not fill a node exactly. This estimate of the gap, as a share of the largest pod, only
+// decides the order in which types are tried.
+constexpr double kGapPerNode = 0.25;
+// Giving up without a result loses the whole saving, so the first result may take more effort.
+constexpr std::size_t kFirstResultEffortFactor = 2;
+// The gaps usually make the lower bound itself fail, so the first trial adds one node in this many.
+constexpr std::size_t kFirstGuessDivisor = 25;
+// The best count tends to be near the lower bound, so a range is split at its first third.
+constexpr std::size_t kRangeDivisor = 3;
 
 struct SizeCandidate {
   const NodeType* type;
@@ -108,16 +120,15 @@ class SizeSearch {
       count = std::max(
           count, std::min(gib_today, used_cpu_ / kBaselineMilliCpuPerGib) / type.size.memory_gib);
     }
-    const double with_gaps = count * (1 + largest_.shareOf(usable) / 4);
+    const double with_gaps = count * (1 + kGapPerNode * largest_.shareOf(usable));
     if (limits_.keeps_memory) {
       if (type.size.memory_gib < current.size.memory_gib) return std::nullopt;
       count = std::max(count, static_cast<double>(pool_.nodes.size()) * current.size.memory_gib /
                                   type.size.memory_gib);
     }
-    // One larger node would hold the pods, but its failure would stop all of them.
     if (type.origin != NodeType::Origin::kUser && pool_.nodes.size() > 1 && total_.pods > 1 &&
         !cluster_.scope().options().relax.headroom)
-      count = std::max(count, 2.0);
+      count = std::max(count, kMinNodesForFailover);
     const std::size_t min_count = std::max(
         {static_cast<std::size_t>(std::ceil(count - kRoundingSlack)), trial_.zones(),
          std::min(pool_.nodes.size(), conventions::minimumPoolSizeOf(*pool_.nodes.front()))});
@@ -132,7 +143,7 @@ class SizeSearch {
 
   bool passes(const NodeType& type, std::size_t count) {
     gave_up_ = cluster_.effort() - effort_at_start_ >=
-               (best_.type == nullptr ? 2 : 1) * limits_.max_effort;
+               (best_.type == nullptr ? kFirstResultEffortFactor : 1) * limits_.max_effort;
     return !gave_up_ && passes(type, count, Method::kReplace);
   }
 
@@ -170,13 +181,15 @@ class SizeSearch {
     if (low > maxCount(type)) return;
     // The first type usually passes near its lower bound. One trial rules out most of the others.
     if (best_.type == nullptr) {
-      const std::size_t guess = std::min(maxCount(type), low + low / 25);
+      const std::size_t guess = std::min(maxCount(type), low + low / kFirstGuessDivisor);
       if (!passes(type, guess)) low = guess + 1;
     }
     if (best_.type != &type && (low > maxCount(type) || !passes(type, maxCount(type)))) return;
     while (low <= maxCount(type)) {
-      const std::size_t count = low + (maxCount(type) - low) / 3;
-      if (!passes(type, count)) low = count + 1 + count / 100;
+      const std::size_t count = low + (maxCount(type) - low) / kRangeDivisor;
+      const auto too_close =
+          static_cast<std::size_t>(kSizingPrecision * static_cast<double>(count));
+      if (!passes(type, count)) low = count + 1 + too_close;
     }
   }
 
