@@ -7,6 +7,7 @@
 
 #include "check/running_programs.h"
 #include "config/scheduler_config.h"
+#include "conventions/image_names.h"
 #include "conventions/pod_marks.h"
 #include "conventions/scheduler_names.h"
 #include "input/manifests/json_field.h"
@@ -35,39 +36,11 @@ std::map<std::string, std::string> startDependenciesOf(const CheckInput& input,
     for (const std::string& name : namespaces) found.emplace(name, what);
   };
   add(input.pod_webhook_namespaces, "an admission webhook");
-  const std::set<std::string> registries = namespacesRunning({"/registry",
-                                                              "docker-registry",
-                                                              "container-registry",
-                                                              "distribution/distribution",
-                                                              "registry-photon",
-                                                              "harbor-core",
-                                                              "harbor-registry",
-                                                              "zot",
-                                                              "zot-linux",
-                                                              "zot-minimal-linux",
-                                                              "nexus3",
-                                                              "nexus-repository-manager",
-                                                              "gitlab-ce",
-                                                              "gitlab-ee",
-                                                              "artifactory-oss",
-                                                              "artifactory-pro",
-                                                              "artifactory-jcr",
-                                                              "projectquay/quay",
-                                                              "quay-rhel8",
-                                                              "quay-rhel9",
-                                                              "gitea",
-                                                              "forgejo",
-                                                              "kube-image-keeper"},
-                                                             objects);
+  const std::set<std::string> registries = namespacesRunning(conventions::kRegistryImages, objects);
   add(registries, "an image registry");
   if (registries.empty()) return found;
-  add(namespacesRunning({"ingress-nginx/controller", "nginx-ingress-controller", "nginx-ingress",
-                         "traefik", "haproxytech/kubernetes-ingress", "haproxy-ingress",
-                         "envoyproxy/gateway", "contour", "kong", "istio/pilot"},
-                        objects),
-      "the ingress of a registry");
-  add(namespacesRunning({"csi-attacher", "csi-provisioner", "minio"}, objects),
-      "the storage of a registry");
+  add(namespacesRunning(conventions::kIngressImages, objects), "the ingress of a registry");
+  add(namespacesRunning(conventions::kStorageImages, objects), "the storage of a registry");
   return found;
 }
 
@@ -87,11 +60,11 @@ std::set<std::string> namespacesWithThirdScheduler(const CheckInput& input,
 }
 
 std::string schedulerWebhookOf(const snapshot::ClusterObjects& objects) {
-  if (podRunning("hami", objects) != nullptr)
+  if (podRunning(conventions::kHamiImage, objects) != nullptr)
     return "HAMi runs in this cluster, and its webhook ignores a routed pod that requests a whole "
            "GPU";
-  if (podRunning("linstor-scheduler-extender", objects) != nullptr ||
-      podRunning("linstor-scheduler-admission", objects) != nullptr)
+  if (podRunning(conventions::kLinstorExtenderImage, objects) != nullptr ||
+      podRunning(conventions::kLinstorAdmissionImage, objects) != nullptr)
     return "LINSTOR's scheduler runs in this cluster, and its webhook ignores a routed pod with "
            "its volumes";
   return {};

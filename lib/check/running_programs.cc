@@ -49,7 +49,7 @@ kubeapi::PodPtr podRunning(std::string_view program, const snapshot::ClusterObje
   return found == pods.end() ? nullptr : *found;
 }
 
-std::set<std::string> namespacesRunning(std::initializer_list<std::string_view> programs,
+std::set<std::string> namespacesRunning(std::span<const std::string_view> programs,
                                         const snapshot::ClusterObjects& objects) {
   std::set<std::string> namespaces;
   for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {

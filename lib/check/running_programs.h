@@ -1,8 +1,8 @@
 // Recognises other programs in a cluster by the images of their pods. Pure functions.
 #pragma once
 
-#include <initializer_list>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -22,7 +22,7 @@ std::string_view stowageComponentOf(const kubeapi::Pod& pod);
 // Returns the first pod that runs the program, or null.
 kubeapi::PodPtr podRunning(std::string_view program, const snapshot::ClusterObjects& objects);
 // DaemonSets do not count here either, because their pods are never routed.
-std::set<std::string> namespacesRunning(std::initializer_list<std::string_view> programs,
+std::set<std::string> namespacesRunning(std::span<const std::string_view> programs,
                                         const snapshot::ClusterObjects& objects);
 
 }  // namespace stowage::check

@@ -59,7 +59,7 @@ class SetupAdvisor {
   void adviseCertificate() {
     if (current_.component.empty() || !current_.release.empty()) return;
     const bool has_cert_manager =
-        !namespacesRunning({"cert-manager-controller"}, snapshot_.objects).empty();
+        podRunning("cert-manager-controller", snapshot_.objects) != nullptr;
     setUnless(!has_cert_manager, "scheduler.evictionWebhook.certManager=true");
     if (has_cert_manager) return;
     note("setup-certificate",
