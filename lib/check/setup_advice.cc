@@ -45,7 +45,19 @@ class SetupAdvisor {
 
   [[nodiscard]] const std::vector<std::string>& values() const { return values_; }
   [[nodiscard]] const std::vector<CheckFinding>& notes() const { return notes_; }
-  [[nodiscard]] const std::vector<std::string>& features() const { return features_; }
+  // Returns the finding that introduces the command. The command that starts to move pods has
+  // another name than `setup`, so that a script which applies that finding twice moves no pod.
+  [[nodiscard]] CheckFinding summary(const std::string& next) const {
+    if (ends_dry_run_)
+      return {Severity::kNote, "setup-rebalancer",
+              "the rebalancer is in mode DryRun. If you agree with the plan that kubectl stowage "
+              "rebalance shows, you can let it move running pods",
+              next};
+    return {Severity::kNote, "setup",
+            fmt::format("you can turn Stowage on for all namespaces, with these features: {}",
+                        fmt::join(features_, ", ")),
+            next};
+  }
 
  private:
   void setUnless(bool is_set, const char* value) {
@@ -238,6 +250,21 @@ class SetupAdvisor {
     return {};
   }
 
+  // The user must see the plan before pods move. So Enabled is advised only to an installation that
+  // is in mode DryRun and lacks no other value.
+  void adviseDryRun() {
+    if (protectsAllNamespaces()) adviseSingleReplicas();
+    setUnless(
+        current_.rebalancing && current_.rebalancing->mode == config::RebalancingMode::kDryRun,
+        "scheduler.config.rebalancing.mode=DryRun");
+    ends_dry_run_ = values_.empty();
+    setUnless(!ends_dry_run_, "scheduler.config.rebalancing.mode=Enabled");
+    if (ends_dry_run_) return;
+    note("setup-rebalancer", "the rebalancer starts in mode DryRun, so it moves no pods",
+         "see its plan with kubectl stowage rebalance, and then run this check again for the "
+         "command that switches to mode Enabled");
+  }
+
   void adviseRebalancer() {
     const std::string why = whyNoRebalancer();
     const PodMovers& movers = input_.movers;
@@ -246,9 +273,9 @@ class SetupAdvisor {
                                (!current_.rebalancing->node_selector.empty() ||
                                 (movers.consolidating_pools.empty() && !movers.cluster_autoscaler));
     if (why.empty() || is_deliberate) {
-      features_.emplace_back("the rebalancer, which moves running pods");
-      setUnless(current_.movesPods(), "scheduler.config.rebalancing.mode=Enabled");
-      if (!current_.movesPods() && protectsAllNamespaces()) adviseSingleReplicas();
+      features_.emplace_back(current_.movesPods() ? "the rebalancer, which moves running pods"
+                                                  : "the rebalancer in mode DryRun");
+      if (!current_.movesPods()) adviseDryRun();
       return;
     }
     setUnless(!current_.movesPods(), "scheduler.config.rebalancing.mode=Disabled");
@@ -263,6 +290,7 @@ class SetupAdvisor {
   std::vector<std::string> values_;
   std::vector<CheckFinding> notes_;
   std::vector<std::string> features_;
+  bool ends_dry_run_ = false;
 };
 
 }  // namespace
@@ -287,11 +315,7 @@ std::vector<CheckFinding> adviseSetup(const CheckInput& input, const snapshot::S
   if (advisor.values().empty()) return {};
   const HelmCommand command = helmCommandFor(installed, input, advisor.values(), overrides_context);
   std::vector<CheckFinding> findings = advisor.notes();
-  findings.push_back(
-      {Severity::kNote, "setup",
-       fmt::format("you can turn Stowage on for all namespaces, with these features: {}",
-                   fmt::join(advisor.features(), ", ")),
-       command.instruction});
+  findings.push_back(advisor.summary(command.instruction));
   if (const std::string line = command.line.text(); !line.empty())
     findings.back().commands.push_back(line);
   return findings;

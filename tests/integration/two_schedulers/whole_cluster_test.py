@@ -27,6 +27,7 @@ from harness.scenario import HOSTNAME, KUBE_SCHEDULER, PRIORITIES, STOWAGE, WORK
 from harness.webhook import Webhook, free_port
 
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
+PLUGIN = BUILD / "cmd/kubectl-stowage/kubectl-stowage"
 SYSTEM, NAME = "stowage-system", "app.kubernetes.io/name"
 SCHEDULE, REBALANCE = "stowage.dev/schedule", "stowage.dev/rebalance"
 SLOTS = 14
@@ -80,8 +81,7 @@ class OwnPods(ChartTest):
     def check_that_the_only_node_can_be_drained(self):
         with self.assertRaisesRegex(AssertionError, "disruption budget"):
             self.plane.kubectl("drain", "n0", "--timeout=8s")
-        plugin = BUILD / "cmd/kubectl-stowage/kubectl-stowage"
-        advice = chart.command(plugin, "check", "--kubeconfig", self.plane.kubeconfig, check=False).stdout
+        advice = chart.command(PLUGIN, "check", "--kubeconfig", self.plane.kubeconfig, check=False).stdout
         value = re.search(r"set (\S+replicaCount=1)", advice)[1]
         for each in value.split(","):
             self.assertIn(each, self.helm("get", "notes", "stowage"))
@@ -138,28 +138,32 @@ class AllNamespaces(ChartTest):
     @classmethod
     def start_scheduler(cls):
         """Does what a kubelet would do, with the account and the configuration of the release."""
-        folder, port = cls.plane.folder, free_port()
+        folder, cls.webhook_port = cls.plane.folder, free_port()
         identity = yaml.safe_load(cls.plane.kubeconfig.read_text())
         identity["users"][0]["user"] = {"token": cls.plane.kubectl("create", "token", STOWAGE, "-n", SYSTEM)}
         (folder / "release.kubeconfig").write_text(yaml.safe_dump(identity))
         config = cls.api.must("GET", f"/api/v1/namespaces/{SYSTEM}/configmaps/{STOWAGE}")
         (folder / "release.yaml").write_text(config["data"]["scheduler.yaml"])
-        webhook = Webhook(cls.api, folder)
+        cls.webhook = Webhook(cls.api, folder)
         flags = ["--kubeconfig", folder / "release.kubeconfig", "--config", folder / "release.yaml"]
-        flags += ["--bind-address=127.0.0.1", "--secure-port=0", "--resource-claims=false", *webhook.flags(port)]
+        flags += ["--bind-address=127.0.0.1", "--secure-port=0", "--resource-claims=false"]
+        flags += cls.webhook.flags(cls.webhook_port)
         with open(folder / "release.log", "w") as log:
             process = subprocess.Popen([BUILD / "cmd/scheduler" / STOWAGE, *flags], stdout=log, stderr=log)
         cls.addClassCleanup(process.wait, 30)
         cls.addClassCleanup(process.terminate)
-        webhook.point_at(port)
+        cls.connect_webhook()
+
+    @classmethod
+    def connect_webhook(cls):
+        cls.webhook.point_at(cls.webhook_port)
         # The chart's timeout is too short for a machine that runs several control planes.
-        webhook.replace("timeoutSeconds", 30)
-        webhook.await_working("default")
+        cls.webhook.replace("timeoutSeconds", 30)
+        cls.webhook.await_working("default")
 
     @classmethod
     def check(cls):
-        plugin = BUILD / "cmd/kubectl-stowage/kubectl-stowage"
-        answer = chart.command(plugin, "check", "-o", "json", "--kubeconfig", cls.plane.kubeconfig, check=False)
+        answer = chart.command(PLUGIN, "check", "-o", "json", "--kubeconfig", cls.plane.kubeconfig, check=False)
         return {finding["check"]: finding for finding in json.loads(answer.stdout)["findings"]}
 
     @classmethod
@@ -187,6 +191,24 @@ class AllNamespaces(ChartTest):
     def test_the_guide_shows_the_printed_command(self):
         guide = (chart.ROOT / "docs/guides/savings.md").read_text().replace("\\\n  ", "")
         self.assertIn(self.command.partition(" --kubeconfig")[0], guide.splitlines())
+
+    def test_the_rebalancer_moves_pods_only_after_a_second_command(self):
+        def mode_and_permission():
+            config = self.api.must("GET", f"/api/v1/namespaces/{SYSTEM}/configmaps/{STOWAGE}")["data"]
+            attributes = {"verb": "create", "resource": "pods", "subresource": "eviction", "name": "web"}
+            review = {"spec": {"user": f"system:serviceaccount:{SYSTEM}:{STOWAGE}", "resourceAttributes": attributes}}
+            answer = self.api.must("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", review)
+            return yaml.safe_load(config["scheduler.yaml"])["rebalancing"]["mode"], answer["status"]["allowed"]
+
+        self.assertEqual(mode_and_permission(), ("DryRun", False))
+        plan = run(PLUGIN, "rebalance", "--kubeconfig", self.plane.kubeconfig)
+        self.assertIn("Mode DryRun", plan)
+        (command,) = self.check()["setup-rebalancer"]["commands"]
+        self.addCleanup(self.connect_webhook)
+        self.addCleanup(self.helm, "rollback", "stowage")
+        run(self.helm_path, *shlex.split(command)[1:])
+        wait_for("the scheduler may evict pods", lambda: mode_and_permission() == ("Enabled", True))
+        self.assertFalse({"setup", "setup-rebalancer"} & set(self.check()))
 
     def test_check_has_nothing_to_add(self):
         findings = self.check()

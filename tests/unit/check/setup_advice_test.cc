@@ -63,7 +63,7 @@ class SetupAdvice : public ::testing::Test {
 };
 
 TEST_F(SetupAdvice, TurnsTheRebalancerOnOnlyIfNothingElseMovesPods) {
-  EXPECT_THAT(advice(), AllOf(HasSubstr("--install"), HasSubstr("mode=Enabled")));
+  EXPECT_THAT(advice(), AllOf(HasSubstr("--install"), HasSubstr("mode=DryRun")));
   const auto only_webhook = AllOf(HasSubstr("Webhook.enabled=true"), Not(HasSubstr("mode=")));
   for (const PodMovers& movers :
        {PodMovers{.consolidating_pools = {"a"}}, PodMovers{.when_empty_pools = {"a"}},
@@ -122,7 +122,47 @@ TEST_F(SetupAdvice, WarnsOfLostDataBeforeTheRebalancerMovesSingleReplicas) {
   EXPECT_THAT(advice(), warns);
   InstalledProgram& program = install();
   program.all_namespaces = program.start_first.enabled = program.serves_webhook = true;
+  EXPECT_THAT(advice(), AllOf(warns, HasSubstr("mode=DryRun")));
+  program.rebalancing->routed_to = "stowage-scheduler";
+  program.rebalancing->mode = config::RebalancingMode::kDryRun;
   EXPECT_THAT(advice(), AllOf(warns, HasSubstr("mode=Enabled")));
+}
+
+TEST_F(SetupAdvice, StartsTheRebalancerInDryRunInEveryForm) {
+  const auto moves_no_pod =
+      AllOf(HasSubstr("mode=DryRun"), Not(HasSubstr("mode=Enabled")),
+            HasSubstr("kubectl stowage rebalance"), HasSubstr("switches to mode Enabled"),
+            HasSubstr("evictionWebhook.enabled=true"));
+  EXPECT_THAT(advice(), moves_no_pod) << "a new installation";
+  given = inputFromFiles(cluster);
+  EXPECT_THAT(advice(), moves_no_pod) << "--from";
+  InstalledProgram& program = install();
+  EXPECT_THAT(advice(), moves_no_pod) << "a release with the chart's defaults";
+  program.is_managed_by_flux = true;
+  EXPECT_THAT(advice(), moves_no_pod) << "Flux";
+  program.release.clear();
+  EXPECT_THAT(advice(), moves_no_pod) << "Argo CD";
+}
+
+TEST_F(SetupAdvice, EnablesTheRebalancerInAStepOfItsOwn) {
+  InstalledProgram& program = install();
+  program.rebalancing->mode = config::RebalancingMode::kDryRun;
+  EXPECT_THAT(advice(), AllOf(HasSubstr("allNamespaces=true"), Not(HasSubstr("mode="))));
+  program.all_namespaces = program.serves_webhook = program.start_first.enabled = true;
+  program.rebalancing->routed_to = "stowage-scheduler";
+  EXPECT_THAT(advice(), AllOf(HasSubstr("--set scheduler.config.rebalancing.mode=Enabled"),
+                              HasSubstr("kubectl stowage rebalance")));
+  EXPECT_THAT(checkJson(adviseSetup(given, cluster)), Not(HasSubstr(R"("setup")")));
+  program.is_managed_by_flux = true;
+  EXPECT_THAT(advice(), HasSubstr("yourself: scheduler.config.rebalancing.mode=Enabled"));
+  given.movers.cluster_autoscaler = true;
+  EXPECT_EQ(advice(), "");
+}
+
+TEST_F(SetupAdvice, LeavesAnEnabledRebalancerOn) {
+  install().rebalancing->mode = config::RebalancingMode::kEnabled;
+  EXPECT_THAT(advice(), AllOf(HasSubstr("--reset-then-reuse-values"), Not(HasSubstr("mode=")),
+                              Not(HasSubstr("DryRun")), HasSubstr("moves running pods")));
 }
 
 TEST_F(SetupAdvice, UpgradesTheInstalledReleaseUntilNothingIsMissing) {
