@@ -8,22 +8,16 @@
 #include "check/rules.h"
 #include "conventions/autopilot.h"
 #include "conventions/opt_in.h"
+#include "conventions/pod_marks.h"
 #include "explain/cluster_facts.h"
 #include "explain/object_text.h"
 #include "input/missing_input.h"
-#include "kubeapi/owners.h"
 #include "scheduling/cache/pod_marks.h"
 #include "shell/command.h"
 
 namespace stowage::check {
 
 namespace {
-
-// DaemonSet pods and static pods run on every node, so they are no sign that schedulers share it.
-bool comesWithNode(const kubeapi::Pod& pod) {
-  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
-  return owner != nullptr && (owner->kind.view() == "DaemonSet" || owner->kind.view() == "Node");
-}
 
 // GKE's scheduler name is a profile of the default scheduler. Profiles of one program know each
 // other's pods, so they count as one scheduler.
@@ -39,13 +33,14 @@ bool isUnroutedSystemPod(const kubeapi::Pod& pod) {
          !conventions::podOptsIn(conventions::routingLabel(), pod, &unlabelled, true);
 }
 
+// DaemonSet pods and static pods run on every node, so they are no sign that schedulers share it.
 void checkSharedNodes(const explain::ClusterFacts& facts, std::vector<CheckFinding>& out) {
   std::vector<std::string> shared;
   std::set<std::string> names;
   for (const explain::NodeFacts& node : facts.nodes()) {
     std::set<std::string> here;
     for (const kubeapi::PodPtr& pod : node.pods) {
-      if (!comesWithNode(*pod) && !isUnroutedSystemPod(*pod))
+      if (!conventions::isDaemon(*pod) && !isUnroutedSystemPod(*pod))
         here.insert(programOfScheduler(*pod).str());
     }
     if (here.size() < 2) continue;
@@ -69,7 +64,7 @@ void checkSharedDevices(const explain::ClusterFacts& facts, std::vector<CheckFin
   for (const explain::NodeFacts& node : facts.nodes()) {
     std::set<base::Symbol> here;
     for (const kubeapi::PodPtr& pod : node.pods) {
-      if (!comesWithNode(*pod) && scheduling::hasResourceClaims(*pod))
+      if (!conventions::isDaemon(*pod) && scheduling::hasResourceClaims(*pod))
         here.insert(programOfScheduler(*pod));
     }
     if (here.size() > 1) shared.push_back(node.node->meta.name.str());

@@ -2,7 +2,6 @@
 // replicas that share one node or zone (docs/guides/placement.md).
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <set>
 
 #include "check/rules.h"

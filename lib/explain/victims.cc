@@ -1,7 +1,5 @@
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "explain/bound_pods.h"
 #include "explain/object_text.h"
 #include "scheduling/algorithm/preemption/preemption_state.h"

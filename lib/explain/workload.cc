@@ -1,7 +1,5 @@
 #include "explain/workload.h"
 
-#include <fmt/format.h>
-
 #include "base/text.h"
 #include "conventions/pod_marks.h"
 #include "explain/cluster_facts.h"

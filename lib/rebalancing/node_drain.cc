@@ -1,7 +1,5 @@
 #include "rebalancing/node_drain.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 

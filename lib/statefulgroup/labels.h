@@ -4,6 +4,7 @@
 
 #include <string_view>
 
+#include "kubeapi/meta.h"
 #include "kubeapi/stowage/operation.h"
 
 namespace stowage::statefulgroup {
@@ -86,5 +87,11 @@ inline constexpr std::string_view kLeavingMark = "leaving ";
 inline constexpr std::string_view kFinalizer = "stowage.dev/orderly-shutdown";
 // Field manager of server-side applies.
 inline constexpr std::string_view kFieldManager = "stowage-operator";
+
+// Returns the value of a label or an annotation, or an empty symbol if it is missing.
+inline base::Symbol valueAt(const kubeapi::Labels& entries, std::string_view key) {
+  const base::Symbol* value = entries.find(key);
+  return value == nullptr ? base::Symbol() : *value;
+}
 
 }  // namespace stowage::statefulgroup

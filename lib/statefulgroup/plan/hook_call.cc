@@ -113,8 +113,7 @@ std::string requestAnnotationOf(const HookCall& call) {
 }
 
 Symbol lastHookAnnotationOf(const kubeapi::MemberPod* pod) {
-  const Symbol* record = pod == nullptr ? nullptr : pod->meta.annotations.find(kLastHookAnnotation);
-  return record == nullptr ? Symbol() : *record;
+  return pod == nullptr ? Symbol() : valueAt(pod->meta.annotations, kLastHookAnnotation);
 }
 
 std::string encodeHookCall(const HookCall& call, const kubeapi::MemberPod& pod) {

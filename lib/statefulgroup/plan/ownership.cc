@@ -15,10 +15,7 @@ bool isOwnedBy(const kubeapi::ObjectMeta& meta, const kubeapi::StatefulGroup& gr
 }
 
 bool isOrphanOf(const kubeapi::ObjectMeta& meta, const kubeapi::StatefulGroup& group) {
-  const auto label = [&](std::string_view key) {
-    const base::Symbol* value = meta.labels.find(key);
-    return value == nullptr ? std::string_view() : value->view();
-  };
+  const auto label = [&](std::string_view key) { return valueAt(meta.labels, key).view(); };
   // The pod of a migrated group may have the managed-by label of its template instead.
   const bool is_managed = label(kManagedByLabel) == kManagedBy || !label(kPodNameLabel).empty();
   return meta.owners.empty() && !meta.deletion_time && is_managed &&

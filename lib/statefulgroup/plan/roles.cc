@@ -42,8 +42,7 @@ bool isSingleRole(const Spec& spec, const Symbol& role) {
 }
 
 Symbol labelledRole(const Member& member) {
-  const Symbol* role = member.hasPod() ? member.pod->meta.labels.find(kRoleLabel) : nullptr;
-  return role == nullptr ? Symbol() : *role;
+  return member.hasPod() ? valueAt(member.pod->meta.labels, kRoleLabel) : Symbol();
 }
 
 void judgeRoles(ShardView& shard, const Spec& spec) {

@@ -31,11 +31,6 @@ MemberPhase phaseOf(const MemberPod& pod, const Spec& spec, WallTime now) {
   return pod.phase == "Running" ? MemberPhase::kStarting : MemberPhase::kPending;
 }
 
-Symbol labelOf(const kubeapi::ObjectMeta& meta, std::string_view key) {
-  const Symbol* value = meta.labels.find(key);
-  return value == nullptr ? Symbol() : *value;
-}
-
 // The pod of the member is gone, and its claims do not say that it has left the consensus.
 bool hasDeparted(const Member& member, const Spec& spec) {
   if (!asksPeers(spec) || member.hasPod() || !member.other_owner.empty()) return false;
@@ -107,9 +102,9 @@ class ShardObserver {
     for (const kubeapi::MemberPodPtr& pod : observed_.pods) {
       const auto replica = names_.replicaOf(pod->meta.name.view());
       if (!replica) {
-        const auto shard = parseIndex(labelOf(pod->meta, kShardLabel).view());
+        const auto shard = parseIndex(valueAt(pod->meta.labels, kShardLabel).view());
         // The disruption controller counts only ready pods as healthy.
-        if (shard && labelOf(pod->meta, kGroupUidLabel) == observed_.group->meta.uid &&
+        if (shard && valueAt(pod->meta.labels, kGroupUidLabel) == observed_.group->meta.uid &&
             kubeapi::isReady(*pod) && !pod->meta.deletion_time)
           ++copies_[*shard];
         continue;
@@ -120,7 +115,7 @@ class ShardObserver {
       }
       shards_[replica->shard][replica->ordinal].pod = pod;
       if (kubeapi::isAvailable(*pod, spec_.min_ready_seconds, now_))
-        served_[labelOf(pod->meta, kRevisionLabel)].insert(replica->shard);
+        served_[valueAt(pod->meta.labels, kRevisionLabel)].insert(replica->shard);
     }
   }
 
@@ -128,9 +123,9 @@ class ShardObserver {
   // with.
   void placeClaims() {
     for (const auto& claim : observed_.claims) {
-      if (!(labelOf(claim->meta, kGroupUidLabel) == observed_.group->meta.uid)) continue;
-      const auto shard = parseIndex(labelOf(claim->meta, kShardLabel).view());
-      const auto ordinal = parseIndex(labelOf(claim->meta, kOrdinalLabel).view());
+      if (!(valueAt(claim->meta.labels, kGroupUidLabel) == observed_.group->meta.uid)) continue;
+      const auto shard = parseIndex(valueAt(claim->meta.labels, kShardLabel).view());
+      const auto ordinal = parseIndex(valueAt(claim->meta.labels, kOrdinalLabel).view());
       if (!shard || !ordinal) continue;
       const bool kept = spec_.claim_retention.when_scaled == Retention::kRetain;
       const ObservedClaim one{{}, {}, claim};
@@ -225,7 +220,7 @@ class ShardObserver {
   void fillFromPod(Member& member, const MemberPod& pod) {
     member.phase = phaseOf(pod, spec_, now_);
     member.orphan = kubeapi::controllerOf(pod.meta) == nullptr;
-    member.revisions.pod = labelOf(pod.meta, kRevisionLabel);
+    member.revisions.pod = valueAt(pod.meta.labels, kRevisionLabel);
     if (const auto node = observed_.nodes.find(pod.node_name); node != observed_.nodes.end())
       member.node = node->second;
     // The conditions of the pod are what its node reported last, until the pod garbage collector

@@ -53,8 +53,7 @@ bool isBlocked(const PlanDraft& draft, const Member& member) {
 }
 
 bool hasAnnotation(const Member& member, std::string_view key, int count) {
-  const Symbol* value = member.pod->meta.annotations.find(key);
-  return value != nullptr && value->view() == std::to_string(count);
+  return valueAt(member.pod->meta.annotations, key).view() == std::to_string(count);
 }
 
 }  // namespace

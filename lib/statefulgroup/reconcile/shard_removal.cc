@@ -32,8 +32,7 @@ HookAnswer markForRemoval(const GroupContext& context, const ShardView& shard,
   for (const Member& member : shard.members) {
     if (!hasUndeletedPod(member)) continue;
     const kubeapi::ObjectMeta& pod = member.pod->meta;
-    const Symbol* mark = pod.annotations.find(kShardRemovalAnnotation);
-    if (mark != nullptr && mark->view() == id) continue;
+    if (valueAt(pod.annotations, kShardRemovalAnnotation).view() == id) continue;
     const Answer written = context.writes.patch(Resource::kPods, pod.name.str(), {pod.uid, {}},
                                                 annotationPatch(kShardRemovalAnnotation, id));
     if (!written.ok())

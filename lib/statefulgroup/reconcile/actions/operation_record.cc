@@ -15,11 +15,6 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-Symbol valueAt(const kubeapi::Labels& entries, std::string_view key) {
-  const Symbol* value = entries.find(key);
-  return value == nullptr ? Symbol() : *value;
-}
-
 bool wouldBePlannedAlike(const kubeapi::MemberPod& now, const kubeapi::MemberPod& then,
                          const Operation& operation) {
   const auto label = [&](std::string_view key) {
@@ -65,8 +60,7 @@ ActionResult checkUnchanged(const ActionContext& context, const kubeapi::MemberP
 Answer recordOperation(const ActionContext& context, const kubeapi::MemberPod& pod,
                        const Operation& operation, Preconditions& preconditions) {
   const std::string record = encodeOperation(operation);
-  const Symbol* written = pod.meta.annotations.find(kOperationAnnotation);
-  if (written != nullptr && written->view() == record) return {};
+  if (valueAt(pod.meta.annotations, kOperationAnnotation).view() == record) return {};
   const std::string name = pod.meta.name.str();
   const std::string patch = annotationPatch(kOperationAnnotation, record);
   Answer answer = context.writes.patch(Resource::kPods, name, preconditions, patch);
