@@ -24,18 +24,21 @@
 {{- $webhook := $scheduler.evictionWebhook -}}
 {{- $port := include "stowage.webhookPort" . | int -}}
 {{- if not (include "stowage.releasesPods" .) -}}
-{{- $remedy := ternary "scheduler.config.startFirst.enabled=true" "scheduler.rbac.startFirst=on" (and (empty $scheduler.existingConfigMap) (eq (default "auto" $scheduler.rbac.startFirst) "auto")) -}}
+{{- $remedy := ternary "scheduler.config.startFirst.enabled=true" "scheduler.rbac.startFirst=on"
+    (and (empty $scheduler.existingConfigMap) (eq (default "auto" $scheduler.rbac.startFirst) "auto")) -}}
 {{ fail (printf "scheduler.evictionWebhook needs startFirst and its permissions: set %s" $remedy) }}
 {{- else if not $scheduler.rbac.preemption -}}
 {{ fail "scheduler.evictionWebhook needs scheduler.rbac.preemption=true, which lets the scheduler read PodDisruptionBudgets" }}
 {{- else if and ($scheduler.extraPodSpec).hostNetwork (eq $port 10250) -}}
-{{ fail "scheduler.evictionWebhook.port cannot be 10250 with hostNetwork, because the kubelet uses that port: choose one that is free on the nodes, such as 9443" }}
+{{ fail (print "scheduler.evictionWebhook.port cannot be 10250 with hostNetwork, because the kubelet uses that port: "
+    "choose one that is free on the nodes, such as 9443") }}
 {{- else if eq $port (int $scheduler.port) -}}
 {{ fail "scheduler.evictionWebhook.port and scheduler.port must differ" }}
 {{- else if and $webhook.certManager $webhook.tlsSecret -}}
 {{ fail "scheduler.evictionWebhook.certManager and scheduler.evictionWebhook.tlsSecret exclude each other" }}
 {{- else if ne (empty $webhook.tlsSecret) (empty $webhook.caBundle) -}}
-{{ fail "scheduler.evictionWebhook.tlsSecret and scheduler.evictionWebhook.caBundle must be set together, so that the API server can verify the certificate" }}
+{{ fail (print "scheduler.evictionWebhook.tlsSecret and scheduler.evictionWebhook.caBundle must be set together, "
+    "so that the API server can verify the certificate") }}
 {{- else if and $webhook.caBundle (not (contains "-----BEGIN CERTIFICATE-----" $webhook.caBundle)) -}}
 {{ fail "scheduler.evictionWebhook.caBundle must be PEM text, without further base64 encoding" }}
 {{- end -}}

@@ -71,7 +71,8 @@ app.kubernetes.io/component: {{ .program }}
      dict with `root`, `api` (the object's group/version/kind) and `mode` (the user's renderMode). */}}
 {{- define "stowage.renders" -}}
 {{- if or (eq .mode "alwaysRender") (.root.Capabilities.APIVersions.Has .api) -}}yes
-{{- else if eq .mode "failIfMissing" -}}{{ fail (printf "%s is not installed: install its CustomResourceDefinition, or set renderMode to skipIfMissing" .api) }}
+{{- else if eq .mode "failIfMissing" -}}
+{{ fail (printf "%s is not installed: install its CustomResourceDefinition, or set renderMode to skipIfMissing" .api) }}
 {{- end -}}
 {{- end -}}
 
@@ -93,7 +94,8 @@ app.kubernetes.io/component: {{ .program }}
 {{- end -}}
 {{- range concat (list (dict "schedulerName" .Values.scheduler.schedulerName)) (default list $config.profiles) -}}
 {{- if has (toString .schedulerName) (include "stowage.defaultSchedulers" $ | fromJsonArray) -}}
-{{ fail (printf "schedulerName %s belongs to kube-scheduler, and two schedulers for the same pods fight over them: give another name" .schedulerName) }}
+{{ fail (printf (print "schedulerName %s belongs to kube-scheduler, and two schedulers for the same pods fight over them: "
+    "give another name") .schedulerName) }}
 {{- end -}}
 {{- end -}}
 {{- $name := dict "schedulerName" .Values.scheduler.schedulerName -}}

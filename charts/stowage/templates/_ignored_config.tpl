@@ -9,7 +9,8 @@ WARNING: the scheduler does not read scheduler.config, because scheduler.existin
 {{- $used := include "stowage.schedulerConfig" . | fromYaml }}
 {{- range $field, $value := pick (default dict $given.leaderElection) "resourceName" "resourceNamespace" }}
 {{- if and $value (ne (toString $value) (get $used.leaderElection $field)) }}
-WARNING: scheduler.config.leaderElection.{{ $field }} {{ quote $value }} is replaced by {{ get $used.leaderElection $field | quote }}. Stop any former scheduler with the same schedulerName, or both will place the same pods.
+WARNING: scheduler.config.leaderElection.{{ $field }} {{ quote $value }} is replaced by {{ get $used.leaderElection $field | quote }}.
+{{- " " }}Stop any former scheduler with the same schedulerName, or both will place the same pods.
 {{- end }}
 {{- end }}
 {{- if and ($given.rebalancing).routing (not (deepEqual $given.rebalancing.routing $used.rebalancing.routing)) }}
@@ -40,7 +41,10 @@ WARNING: the nodePrices of a profile in scheduler.config are replaced by schedul
 {{- if and (not $isOwn) $lease.holderIdentity $lease.renewTime -}}
 {{- $age := sub (unixEpoch now) (toDate "2006-01-02T15:04:05Z07:00" $lease.renewTime | unixEpoch) -}}
 {{- if lt $age (max 60 $lease.leaseDurationSeconds) -}}
-{{ fail (printf "scheduler.config.leaderElection.resourceName: another scheduler holds the Lease %s/%s. The chart uses its own Lease, so both schedulers would be active. Stop the other one, or give Stowage another schedulerName. Then remove resourceName and resourceNamespace" $namespace $name) }}
+{{ fail (printf (print "scheduler.config.leaderElection.resourceName: another scheduler holds the Lease %s/%s. "
+    "The chart uses its own Lease, so both schedulers would be active. "
+    "Stop the other one, or give Stowage another schedulerName. Then remove resourceName and resourceNamespace")
+    $namespace $name) }}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -8,7 +8,8 @@
 {{- $servesWebhook := and (eq .program "scheduler") (include "stowage.servesWebhook" $root) -}}
 {{- range $v.extraArgs -}}
 {{- if hasPrefix "--leader-elect=" . -}}
-{{ fail (printf "%s.extraArgs: %s is not possible in a Deployment: a rollout runs two replicas for a while, and both would act" $.program .) }}
+{{ fail (printf "%s.extraArgs: %s is not possible in a Deployment: a rollout runs two replicas for a while, and both would act"
+    $.program .) }}
 {{- end -}}
 {{- end -}}
 {{- include "stowage.checkPodSpec" . -}}
@@ -55,10 +56,12 @@ spec:
       {{/* The checksum restarts the pods when a setting changes that the scheduler reads only at startup. The scheduler
            reloads all other settings while it runs. */}}
       {{- $started := pick (include "stowage.schedulerConfig" $root | fromYaml) "leaderElection" "clientConnection" }}
-      {{- $_ := list $started (omit $v.rbac "rebalancing" "startFirst" "hotNodes") | toJson | sha256sum | set $annotations "stowage.dev/config-checksum" }}
+      {{- $_ := list $started (omit $v.rbac "rebalancing" "startFirst" "hotNodes") | toJson | sha256sum
+          | set $annotations "stowage.dev/config-checksum" }}
       {{- end }}
       annotations:
-        {{- merge $annotations (default dict $v.podAnnotations) (default dict $root.Values.commonAnnotations) (dict "kubectl.kubernetes.io/default-container" .program) | toYaml | nindent 8 }}
+        {{- merge $annotations (default dict $v.podAnnotations) (default dict $root.Values.commonAnnotations)
+            (dict "kubectl.kubernetes.io/default-container" .program) | toYaml | nindent 8 }}
     spec:
       schedulerName: default-scheduler
       serviceAccountName: {{ include "stowage.serviceAccount" . | quote }}

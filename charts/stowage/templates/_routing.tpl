@@ -19,7 +19,9 @@
 {{- else if $served.Has (printf "%s/v1beta1/MutatingAdmissionPolicy" $group) -}}{{ $group }}/v1beta1
 {{- else if and (not ($served.Has "apps/v1/Deployment")) (semverCompare ">=1.36.0-0" .Capabilities.KubeVersion.Version) -}}{{ $group }}/v1
 {{- else -}}
-{{- fail (printf "scheduler.routing.enabled needs the API MutatingAdmissionPolicy, which this Kubernetes %s does not serve. It is on by default from 1.36. Turn it on (docs/guides/routing.md), or set schedulerName in your pod templates. For helm template, pass --kube-version or --api-versions" .Capabilities.KubeVersion.Version) -}}
+{{- fail (printf (print "scheduler.routing.enabled needs the API MutatingAdmissionPolicy, which this Kubernetes %s does not serve. "
+    "It is on by default from 1.36. Turn it on (docs/guides/routing.md), or set schedulerName in your pod templates. "
+    "For helm template, pass --kube-version or --api-versions") .Capabilities.KubeVersion.Version) -}}
 {{- end -}}
 {{- end -}}
 

@@ -24,7 +24,8 @@ spec:
     {{- include "stowage.selector" $me | nindent 4 }}
     {{- /* AKS Automatic rejects two Services with the same selector, so add a label that all these pods have
            anyway. */}}
-    {{- $podLabels := include "stowage.labels" (dict "root" . "program" "scheduler" "more" .Values.scheduler.podLabels "pods" true) | fromYaml }}
+    {{- $podLabels := include "stowage.labels" (dict "root" . "program" "scheduler"
+        "more" .Values.scheduler.podLabels "pods" true) | fromYaml }}
     {{- pick $podLabels "app.kubernetes.io/part-of" | toYaml | nindent 4 }}
   ports:
   - {name: webhook, port: 443, targetPort: webhook, protocol: TCP}

@@ -3,8 +3,12 @@
 {{- $shown := list "common" }}
 {{- range list "scheduler" "operator" }}{{ if (index $.Values .).enabled }}{{ $shown = append $shown . }}{{ end }}{{ end }}
 {{- if .Values.metrics.podMonitor.enabled }}
-{{- if .Values.metrics.serviceMonitor.enabled }}{{ fail "metrics.podMonitor.enabled and metrics.serviceMonitor.enabled exclude each other: every replica would be scraped twice" }}{{ end }}
-{{- if not .Values.metrics.podMonitor.authorization }}{{ fail "metrics.podMonitor.authorization is needed: a PodMonitor cannot use the token of Prometheus' own pod" }}{{ end }}
+{{- if .Values.metrics.serviceMonitor.enabled }}
+{{- fail "metrics.podMonitor.enabled and metrics.serviceMonitor.enabled exclude each other: every replica would be scraped twice" }}
+{{- end }}
+{{- if not .Values.metrics.podMonitor.authorization }}
+{{- fail "metrics.podMonitor.authorization is needed: a PodMonitor cannot use the token of Prometheus' own pod" }}
+{{- end }}
 {{- end }}
 {{- range $kind := list "ServiceMonitor" "PodMonitor" }}
 {{- $monitor := index $.Values.metrics (untitle $kind) }}
@@ -85,7 +89,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   # In a shared dashboard namespace, the name ends with the release's namespace, so that releases do not collide.
-  name: {{ include "stowage.fullname" $ }}-dashboard-{{ $of }}{{ with $.Values.metrics.dashboards.namespace }}.{{ include "stowage.namespace" $ }}{{ end }}
+  name: {{ include "stowage.fullname" $ }}-dashboard-{{ $of }}
+    {{- with $.Values.metrics.dashboards.namespace }}.{{ include "stowage.namespace" $ }}{{ end }}
   namespace: {{ default (include "stowage.namespace" $) $.Values.metrics.dashboards.namespace | quote }}
   labels:
     {{- include "stowage.labels" (dict "root" $ "more" $.Values.metrics.dashboards.labels) | nindent 4 }}

@@ -6,12 +6,15 @@
 {{ include "stowage.role" (mustMerge (dict "name" (include "stowage.clusterName" $me) "rules" $cluster) $me) }}
 ---
 {{- if $place }}
-{{ include "stowage.role" (mustMerge (dict "name" (include "stowage.clusterName" $me) "namespace" $place "rules" (include "stowage.groupRules" $me)) $me) }}
+{{ include "stowage.role" (mustMerge (dict "name" (include "stowage.clusterName" $me) "namespace" $place
+    "rules" (include "stowage.groupRules" $me)) $me) }}
 ---
 {{- end }}
-{{ include "stowage.role" (mustMerge (dict "name" (printf "%s-lease" (include "stowage.name" $me)) "namespace" (include "stowage.namespace" .) "rules" (include "stowage.leaseRules" $me)) $me) }}
+{{ include "stowage.role" (mustMerge (dict "name" (printf "%s-lease" (include "stowage.name" $me))
+    "namespace" (include "stowage.namespace" .) "rules" (include "stowage.leaseRules" $me)) $me) }}
 {{- if .Values.operator.rbac.hooks }}
 ---
-{{ include "stowage.role" (mustMerge (dict "name" (printf "%s-hooks" (include "stowage.name" $me)) "namespace" (include "stowage.namespace" .) "rules" (include "stowage.hookRules" $me)) $me) }}
+{{ include "stowage.role" (mustMerge (dict "name" (printf "%s-hooks" (include "stowage.name" $me))
+    "namespace" (include "stowage.namespace" .) "rules" (include "stowage.hookRules" $me)) $me) }}
 {{- end }}
 {{- end }}

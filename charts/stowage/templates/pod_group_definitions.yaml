@@ -6,8 +6,10 @@
        project's full schema with this one. */}}
 {{- with lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" $name }}
 {{- $marks := default dict .metadata.annotations }}
-{{- if or (ne (get $marks "meta.helm.sh/release-name") $.Release.Name) (ne (get $marks "meta.helm.sh/release-namespace") $.Release.Namespace) }}
-{{- fail (printf "the CRD %s exists and does not belong to this release. Stowage works with it as it is: set scheduler.podGroups.installCRDs.%s=false" $name $project) }}
+{{- if or (ne (get $marks "meta.helm.sh/release-name") $.Release.Name)
+    (ne (get $marks "meta.helm.sh/release-namespace") $.Release.Namespace) }}
+{{- fail (printf (print "the CRD %s exists and does not belong to this release. "
+    "Stowage works with it as it is: set scheduler.podGroups.installCRDs.%s=false") $name $project) }}
 {{- end }}
 {{- end }}
 ---

@@ -18,7 +18,8 @@ spec:
     - {apiGroups: [""], apiVersions: [v1], resources: [pods, pods/status], operations: [UPDATE], scope: Namespaced}
   matchConditions:
   - name: of-the-scheduler
-    expression: request.userInfo.username == {{ printf "system:serviceaccount:%s:%s" (include "stowage.namespace" .) (include "stowage.serviceAccount" $me) | toJson }}
+    expression: request.userInfo.username == {{ printf "system:serviceaccount:%s:%s"
+        (include "stowage.namespace" .) (include "stowage.serviceAccount" $me) | toJson }}
   variables:
   - {name: releases, expression: "'stowage.dev/released' in object.metadata.?annotations.orValue({})"}
   # `owned` is the pod's metadata while it belongs to its ReplicaSet, and `released` is its metadata while it is
@@ -37,11 +38,13 @@ spec:
       variables.owned_annotations[?'stowage.dev/released'] == variables.released_annotations[?'stowage.dev/released']
   - {name: set, expression: "variables.owned_controllers[0]"}
   - {name: hash, expression: "variables.owned_labels['pod-template-hash']"}
-  {{- $own := dict "labels" "['pod-template-hash']" "annotations" (printf "['stowage.dev/released', 'stowage.dev/no-release-before', 'stowage.dev/eviction', '%s']" $cost) }}
+  {{- $own := dict "labels" "['pod-template-hash']"
+      "annotations" (printf "['stowage.dev/released', 'stowage.dev/no-release-before', 'stowage.dev/eviction', '%s']" $cost) }}
   {{- range $field, $keys := $own }}
   - name: other_{{ $field }}
     expression: >-
-      variables.owned_{{ $field }}.filter(key, !(key in {{ $keys }}) && variables.released_{{ $field }}[?key] != variables.owned_{{ $field }}[?key]) +
+      variables.owned_{{ $field }}.filter(key, !(key in {{ $keys }}) &&
+      {{- " " }}variables.released_{{ $field }}[?key] != variables.owned_{{ $field }}[?key]) +
       variables.released_{{ $field }}.filter(key, !(key in {{ $keys }}) && !(key in variables.owned_{{ $field }}))
   {{- end }}
   - {name: oldCost, expression: "oldObject.metadata.?annotations[?'{{ $cost }}'].orValue('')"}
@@ -58,7 +61,8 @@ spec:
       !(namespaceObject.metadata.name in {{ list "kube-system" "kube-node-lease" (include "stowage.namespace" .) | toJson }}))
       {{- end }}
   validations:
-  {{- $remedy := printf "If a mutating webhook or policy adds this change to pod updates, limit it to CREATE, or exclude the service account %s" (include "stowage.serviceAccount" $me) }}
+  {{- $remedy := printf (print "If a mutating webhook or policy adds this change to pod updates, limit it to CREATE, "
+      "or exclude the service account %s") (include "stowage.serviceAccount" $me) }}
   - message: the scheduler may not change the spec or the finalizers of a pod. {{ $remedy }}
     expression: object.spec == oldObject.spec && object.metadata.?finalizers == oldObject.metadata.?finalizers
   {{- range $field, $keys := $own }}
@@ -68,7 +72,8 @@ spec:
     expression: size(variables.other_{{ $field }}) == 0
   {{- end }}
   # This deletion cost makes a ReplicaSet delete the new pod when the released pod is returned to it.
-  - message: the scheduler may only set its own deletion cost on a pod of a Deployment in a namespace that has opted in, and remove that cost
+  - message: the scheduler may only set its own deletion cost on a pod of a Deployment in a namespace that has opted in,
+    {{- " " }}and remove that cost
     expression: >-
       variables.newCost == variables.oldCost || (variables.oldCost == '-2147483601' && variables.newCost == '') || (
       variables.newCost == '-2147483601' && variables.isUnchanged && variables.optedIn && 'pod-template-hash' in variables.owned_labels &&
@@ -92,7 +97,8 @@ spec:
       variables.released_controllers.exists(o, o.apiVersion == 'apps/v1' && o.kind == 'Deployment') &&
       variables.released_ownerReferences.exists(o, o.uid == variables.set.uid && o.apiVersion == 'apps/v1' &&
       o.kind == 'ReplicaSet' && o.name == variables.set.name))
-  {{- $where := ternary "in namespaces with the label stowage.dev/rebalance=true" "where allNamespaces applies" (not .Values.scheduler.allNamespaces) }}
+  {{- $where := ternary "in namespaces with the label stowage.dev/rebalance=true" "where allNamespaces applies"
+      (not .Values.scheduler.allNamespaces) }}
   - message: the scheduler may release pods only {{ $where }}
     expression: variables.isUnchanged || !variables.releases || variables.optedIn
   - message: the scheduler may record evictions only {{ $where }}

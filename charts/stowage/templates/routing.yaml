@@ -26,7 +26,8 @@ spec:
   matchConstraints:
     matchPolicy: Equivalent
     namespaceSelector:
-      {{- include "stowage.namespaceSelector" (dict "root" . "label" "stowage.dev/schedule" "excluded" $routing.excludedNamespaces) | nindent 6 }}
+      {{- include "stowage.namespaceSelector" (dict "root" . "label" "stowage.dev/schedule"
+          "excluded" $routing.excludedNamespaces) | nindent 6 }}
     objectSelector:
       matchExpressions:
       - {key: stowage.dev/schedule, operator: NotIn, values: ["false", "False", "FALSE"]}
@@ -51,7 +52,9 @@ spec:
     expression: >-
       ![object.spec.containers, object.spec.?initContainers.orValue([])].exists(containers, containers.exists(c,
       c.?resources.?requests.orValue({}).exists(name, name.contains('/') && name.matches(
-      '^(nvidia.com/gpu(mem|cores)|hygon.com/[dh]cu(num|mem|cores)|enflame.com/(drs-gcu|gcu-)|kunlunxin.com/vxpu|cambricon.com/(vmlu|mlu.smlu)|mthreads.com/(vgpu|sgpu)|metax-tech.com/(sgpu|v)|iluvatar.ai/.*(vgpu|vcuda|vMem|vCore)|huawei.com/Ascend.*-memory)'))))
+      '^(nvidia.com/gpu(mem|cores)|hygon.com/[dh]cu(num|mem|cores)|enflame.com/(drs-gcu|gcu-)|kunlunxin.com/vxpu
+      {{- "" }}|cambricon.com/(vmlu|mlu.smlu)|mthreads.com/(vgpu|sgpu)|metax-tech.com/(sgpu|v)
+      {{- "" }}|iluvatar.ai/.*(vgpu|vcuda|vMem|vCore)|huawei.com/Ascend.*-memory)'))))
   {{- if .Values.scheduler.resourceClaims.enabled }}
   - name: few-device-claims
     expression: size(object.spec.?resourceClaims.orValue([])) <= 256
@@ -91,7 +94,8 @@ spec:
   {{- range $field, $term := dict "nodeAffinity" "preference" "podAffinity" "podAffinityTerm" "podAntiAffinity" "podAffinityTerm" }}
   - name: {{ $field }}Terms
     expression: >-
-      object.spec.?affinity.?{{ $field }}.?requiredDuringSchedulingIgnoredDuringExecution{{ if eq $field "nodeAffinity" }}.?nodeSelectorTerms{{ end }}.orValue([]).map(t, t) +
+      object.spec.?affinity.?{{ $field }}.?requiredDuringSchedulingIgnoredDuringExecution
+      {{- if eq $field "nodeAffinity" }}.?nodeSelectorTerms{{ end }}.orValue([]).map(t, t) +
       object.spec.?affinity.?{{ $field }}.?preferredDuringSchedulingIgnoredDuringExecution.orValue([]).map(t, t.{{ $term }})
   {{- end }}
   - name: constraints

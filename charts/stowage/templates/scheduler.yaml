@@ -4,10 +4,14 @@
 {{- range $gate, $on := .Values.scheduler.featureGates }}{{ $args = append $args (printf "--feature-gates=%s=%t" $gate $on) }}{{ end }}
 {{- if not .Values.scheduler.resourceClaims.enabled }}{{ $args = append $args "--resource-claims=false" }}{{ end }}
 {{- with .Values.scheduler.tracing }}
-{{- if .endpoint }}{{ $args = concat $args (list (printf "--tracing-endpoint=%s" .endpoint) (printf "--tracing-sampling-rate-per-million=%d" (int .samplingRatePerMillion))) }}{{ end }}
+{{- if .endpoint }}
+{{- $args = concat $args (list (printf "--tracing-endpoint=%s" .endpoint)
+    (printf "--tracing-sampling-rate-per-million=%d" (int .samplingRatePerMillion))) }}
+{{- end }}
 {{- end }}
 {{- if include "stowage.servesWebhook" . }}
-{{- $args = concat $args (list (printf "--eviction-webhook-port=%s" (include "stowage.webhookPort" .)) "--eviction-webhook-cert-dir=/etc/stowage/webhook") }}
+{{- $args = concat $args (list (printf "--eviction-webhook-port=%s" (include "stowage.webhookPort" .))
+    "--eviction-webhook-cert-dir=/etc/stowage/webhook") }}
 {{- end }}
 {{- $me := dict "root" . "program" "scheduler" "args" $args }}
 {{- if and .Values.scheduler.existingConfigMap .Values.scheduler.nodePrices }}

@@ -2,7 +2,8 @@
 {{- range $program := list "scheduler" "operator" }}
 {{- $v := index $.Values $program }}
 {{- if $v.enabled }}
-{{- $servers = append $servers (printf "%s.%s.svc:%d" (include "stowage.name" (dict "root" $ "program" $program)) (include "stowage.namespace" $) (int $v.port)) }}
+{{- $servers = append $servers (printf "%s.%s.svc:%d" (include "stowage.name" (dict "root" $ "program" $program))
+    (include "stowage.namespace" $) (int $v.port)) }}
 {{- end }}
 {{- end }}
 {{- if and .Values.tests.enabled $servers }}
