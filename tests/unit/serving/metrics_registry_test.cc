@@ -81,11 +81,8 @@ TEST(MetricsRegistry, FamiliesAndSeriesComeInAFixedOrder) {
   registry.counter("m_total", "M.", {{"k", "b"}}).increment();
   registry.counter("m_total", "M.", {{"k", "a"}}).increment();
   registry.gauge("a", "A.", {}).set(1);
-  const std::string text = registry.render();
-  const auto at = [&](const char* what) { return text.find(what); };
-  EXPECT_LT(at("\na 1"), at("m_total{k=\"a\"}"));
-  EXPECT_LT(at("m_total{k=\"a\"}"), at("m_total{k=\"b\"}"));
-  EXPECT_LT(at("m_total{k=\"b\"}"), at("\nz 1"));
+  EXPECT_THAT(registry.render(),
+              ::testing::ContainsRegex("\na 1.*m_total\\{k=\"a\".*m_total\\{k=\"b\".*\nz 1"));
 }
 
 TEST(MetricsRegistry, LabelValuesFromOutsideCannotForgeALine) {
