@@ -1,4 +1,25 @@
 # Values of the chart stowage. Written by scripts/chart_values.py: change it there.
+#
+# The main settings are fields of scheduler.config (docs/reference/configuration.md), which is empty by default.
+# For example:
+#
+#   scheduler:
+#     allNamespaces: true               # Without this, the features below apply only to labelled namespaces.
+#     routing: {enabled: true}          # Send new pods to Stowage. This needs Kubernetes 1.36.
+#     evictionWebhook: {enabled: true}  # Keep single replicas available during drains. This needs startFirst.
+#     config:
+#       startFirst: {enabled: true}     # Start the new pod of a Deployment before the old one is evicted.
+#       rebalancing:
+#         mode: DryRun                  # Only make plans. Enabled moves running pods to empty their nodes.
+#         maxUnavailable: 5             # How many pods may be unavailable because of moves.
+#       profiles:
+#       - schedulerName: stowage-scheduler
+#         pluginConfig:
+#         - name: Packing
+#           args: {mode: Consolidate}   # Use few nodes. Pack fits more pods into a cluster of a fixed size.
+#
+# kubectl stowage check prints the values that suit your cluster. In your own file, do not leave a section such as
+# routing without entries: Helm deletes an empty section with its defaults, and then reports it as missing.
 
 # nameOverride: Replaces the chart's name in names and labels.
 nameOverride: ""
