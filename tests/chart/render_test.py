@@ -336,7 +336,9 @@ class Notes(unittest.TestCase):
     def test_they_name_the_mode_of_the_rebalancer(self):
         values, mode = chart.CHART / "values.yaml", "scheduler.config.rebalancing.mode="
         self.assertNotIn("rebalancer", self.notes(values))
-        self.assertIn("in mode DryRun, so it moves no pods. startFirst is off.", self.notes(values, "--set", mode + "DryRun"))
+        dry_run = self.notes(values, "--set", mode + "DryRun")
+        self.assertIn("in mode DryRun, so it moves no pods. startFirst is off.", dry_run)
+        self.assertIn(f"set {mode}Enabled", dry_run)
         self.assertIn("in mode Enabled, so it moves pods in namespaces with the label stowage.dev/rebalance=true. startFirst is on.",
                       self.notes(values, "--set", mode + "Enabled,scheduler.config.startFirst.enabled=true"))
 
