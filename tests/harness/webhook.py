@@ -5,7 +5,10 @@ import contextlib
 import http.client
 import json
 import pathlib
+import re
 import ssl
+import sys
+from collections.abc import Callable
 from typing import Any
 
 from .api import MERGE, Api
@@ -18,6 +21,37 @@ PROCESSES = pathlib.Path(__file__).resolve().parents[2] / "scripts/lib/processes
 
 def free_port() -> int:
     return int(run("bash", "-c", 'source "$0" && free_port', PROCESSES))
+
+
+def timed_out_calls(metrics: str) -> int:
+    """Reads from the API server's metrics how many evictions may have passed because both registrations timed out."""
+
+    def total(series: str, name: str, label: str = "") -> int:
+        lines = re.findall(rf'(?m)^apiserver_admission_webhook_{series}{{(.*\bname="{name}".*)}} (\S+)$', metrics)
+        return sum(int(float(value)) for labels, value in lines if label in labels)
+
+    def of(name: str) -> int:
+        # A refused connection or a wrong certificate also fails open, but it does so at once.
+        slow = total("admission_duration_seconds_count", name)
+        slow -= total("admission_duration_seconds_bucket", name, 'le="1"')
+        return min(slow, total("fail_open_count", name))
+
+    return min(of("evictions.stowage.dev"), of("backup.evictions.stowage.dev"))
+
+
+def unless_timed_out(kubectl: Callable[..., str], drain: Callable[[], int]) -> int:
+    """Returns the result of `drain`, which is the lowest number of serving pods.
+
+    The tests keep the chart's timeout of two seconds. A busy machine can miss it, and the API server then evicts the pod,
+    as it does for users. Only an outage with such a timeout is tried again, and a third one fails the test.
+    """
+    for _ in range(3):
+        before = timed_out_calls(kubectl("get", "--raw", "/metrics"))
+        fewest = drain()
+        if fewest > 0 or timed_out_calls(kubectl("get", "--raw", "/metrics")) == before:
+            return fewest
+        print("a pod had an outage, because the eviction webhook timed out", file=sys.stderr)
+    raise AssertionError("the eviction webhook timed out in three drains in a row")
 
 
 class Webhook:

@@ -29,7 +29,7 @@ from harness import MERGE, wait_for
 from harness.control_plane import ControlPlane
 from harness.kubelets import Kubelets, is_serving
 from harness.scenario import HOSTNAME, KUBE_SCHEDULER, STOWAGE, template
-from harness.webhook import Webhook
+from harness.webhook import Webhook, unless_timed_out
 from programs import MISSING_TAG, SYSTEM, Programs
 
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
@@ -64,10 +64,7 @@ class LifeCycle(unittest.TestCase):
     @classmethod
     def helm(cls, *words, check=True):
         done = chart.command(cls.helm_path, *words, "--kubeconfig", cls.plane.kubeconfig, "-n", SYSTEM, check=check)
-        webhook = Webhook(cls.api, cls.plane.folder)
-        webhook.point_at(cls.programs.service.port)
-        # The chart's timeout is too short for a machine that runs several control planes.
-        webhook.replace("timeoutSeconds", 10)
+        Webhook(cls.api, cls.plane.folder).point_at(cls.programs.service.port)
         return done
 
     @classmethod
@@ -126,14 +123,21 @@ class LifeCycle(unittest.TestCase):
         wait_for(f"new pods get {scheduler}", lambda: self.new_pods_get() == scheduler)
         if scheduler == STOWAGE:
             Webhook(self.api, self.plane.folder).await_working(SHOP)
+            self.assertEqual(unless_timed_out(self.plane.kubectl, self.drain_a_single_replica), 1)
+        else:
+            self.assertEqual(self.drain_a_single_replica(), 0)
+
+    def drain_a_single_replica(self):
+        """Returns the lowest number of its pods that served."""
         app = self.deploy()
         node = self.await_serving(app)["spec"]["nodeName"]
         self.plane.kubectl("rollout", "status", f"deployment/{app}", "-n", SHOP)
         self.kubelets[SHOP].fewest_serving[app] = 1
         self.assertEqual(self.start_drain(node).wait(), 0)
-        self.assertEqual(self.kubelets[SHOP].fewest_serving.pop(app), int(scheduler == STOWAGE))
+        fewest = self.kubelets[SHOP].fewest_serving.pop(app)
         self.plane.kubectl("uncordon", node)
         self.await_all_pods()
+        return fewest
 
     def findings(self):
         answer = chart.command(PLUGIN, "check", "-o", "json", "--kubeconfig", self.plane.kubeconfig, check=False)

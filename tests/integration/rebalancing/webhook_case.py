@@ -58,4 +58,5 @@ def main(**config):
         WebhookCase.cluster = cluster
         if not unittest.main(testLoader=Loader(), exit=False).result.wasSuccessful():
             cluster.print_state()
+            print(f"{cluster.timeouts()} calls of the webhook timed out, and the API server allowed their evictions")
             sys.exit(1)

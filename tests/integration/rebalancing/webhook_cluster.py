@@ -8,7 +8,7 @@ from live_cluster import ACCOUNTS, SYSTEM, LiveCluster, chart, wait_for
 
 # isort: split
 from harness.load_balancer import LoadBalancer
-from harness.webhook import Webhook, free_port
+from harness.webhook import Webhook, free_port, timed_out_calls
 
 REPLICAS = ("first", "second")
 
@@ -89,6 +89,9 @@ class WebhookCluster(LiveCluster):
     def answers(self, result):
         """Returns a count for each replica."""
         return [self.metric(f'eviction_webhook_requests_total{{result="{result}"}}', name) for name in self.processes]
+
+    def timeouts(self):
+        return timed_out_calls(self.k("get", "--raw", "/metrics"))
 
     def is_degraded(self, feature, name):
         return f'stowage_feature_degraded{{feature="{feature}"}} 1' in self.page("/metrics", name)

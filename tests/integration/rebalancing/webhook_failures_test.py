@@ -43,10 +43,12 @@ class Failures(WebhookCase):
 
     def test_the_schedulers_hang(self):
         pool, _ = self.single_replica()
+        timeouts = self.cluster.timeouts()
         for name, process in self.cluster.processes.items():
             process.send_signal(signal.SIGSTOP)
             self.addCleanup(self.cluster.kill, name)
         self.assertEqual(pool.drain(), {"web"})
+        self.assertGreater(self.cluster.timeouts(), timeouts)
 
     def test_the_leader_crashes_between_two_holds(self):
         pool = self.pool()
