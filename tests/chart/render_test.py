@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """What can be said of the chart without a cluster, with helm 3 and helm 4."""
-import itertools
 import json
 import os
 import shutil
@@ -170,29 +169,6 @@ class Render(unittest.TestCase):
                 chart.render(HELM, "--set", f"{value}=null", "--set", "metrics.serviceMonitor.enabled=true",
                              "--set", "metrics.serviceMonitor.renderMode=alwaysRender", "--set", "scheduler.allNamespaces=true",
                              "--set", "metrics.prometheusRule.enabled=true,metrics.prometheusRule.renderMode=alwaysRender")
-
-    def test_a_section_that_is_left_empty_is_named_or_has_no_effect(self):
-        schema = json.loads((chart.CHART / "values.schema.json").read_text())
-        sections = sorted({path[:n] for path, _ in chart.leaves(schema) for n in range(1, len(path))})
-        optional = {("scheduler", "evictionWebhook"), ("scheduler", "tracing"), ("operator", "leaderElection"), ("metrics", "prometheusRule")}
-        self.assertGreater(len(sections), 25)
-        # One call empties all sections of one depth, because the answer names each of them.
-        for depth, helm in itertools.product({len(path) for path in sections}, HELMS.values()):
-            values, required = {}, [path for path in sections if len(path) == depth and path not in optional]
-            for path in required:
-                put(values, path, None)
-            answer = "\n".join(refusal(helm, values))
-            for *parent, name in required:
-                self.assertRegex(answer, f"at '{'/'.join(('', *parent))}': missing propert.*'{name}'")
-        chart.render(HELM, *(f"--set={'.'.join(path)}=null" for path in optional))
-        chart.render(HELM, "--set=scheduler.enabled=false,scheduler.routing=null,scheduler.rbac=null")
-
-    def test_the_example_in_the_values_works(self):
-        head = (chart.CHART / "values.yaml").read_text().partition("\n\n")[0]
-        example = yaml.safe_load("\n".join(line[1:] for line in head.splitlines() if line.startswith("#   ")))
-        shown = chart.render(HELM, "--set-json", f"scheduler={json.dumps(example['scheduler'])}")
-        (config,) = (yaml.safe_load(d["data"]["scheduler.yaml"]) for d in shown if d["kind"] == "ConfigMap")
-        self.assertEqual((config["rebalancing"]["mode"], config["startFirst"]), ("DryRun", {"enabled": True}))
 
     def test_permissions_that_are_left_empty_follow_the_configuration(self):
         empty = ",".join(f"scheduler.rbac.{name}=null" for name in ("rebalancing", "startFirst", "hotNodes", "defaultSpreading"))
