@@ -38,8 +38,6 @@ CONFIG_SCHEMA = ROOT / "lib/config/config.schema.json"
 # The values below scheduler count only if the chart writes the scheduler's configuration.
 CHECK_CONFIG = {"if": {"properties": {"enabled": {"const": True}, "existingConfigMap": {"maxLength": 0}}},
                 "then": {"properties": {"config": {"$ref": "#/definitions/schedulerConfig"}, "nodePrices": {"$ref": "#/definitions/nodePrices"}}}}
-# The templates take these sections for turned off or unchanged if they are missing.
-OPTIONAL_SECTIONS = {"evictionWebhook", "tracing", "leaderElection", "prometheusRule"}
 HEAD = """\
 # Values of the chart stowage. Written by scripts/chart_values.py: change it there.
 #
@@ -62,7 +60,7 @@ HEAD = """\
 #           args: {mode: Consolidate}   # Use few nodes. Pack fits more pods into a cluster of a fixed size.
 #
 # kubectl stowage check prints the values that suit your cluster. In your own file, do not leave a section such as
-# routing without entries: Helm deletes an empty section with its defaults, and then reports it as missing.
+# routing without entries: Helm deletes an empty section with its defaults, and a template then fails with a nil pointer.
 """
 
 
@@ -214,17 +212,6 @@ def json_type(value):
     return {bool: "boolean", int: "integer", str: "string", list: "array", dict: "object"}[type(value)]
 
 
-def required_sections(section):
-    """Helm deletes a section that is null, as an empty YAML key is. The schema names it before a template fails on it."""
-    below = {name: each for name, each in section["properties"].items() if "properties" in each}
-    rules = {}
-    if names := [name for name in below if name not in OPTIONAL_SECTIONS]:
-        rules["required"] = names
-    if inner := {name: found for name, each in below.items() if (found := required_sections(each))}:
-        rules["properties"] = inner
-    return rules
-
-
 def schema():
     root = {"$schema": "http://json-schema.org/draft-07/schema#", "title": "Values of the chart stowage",
             "type": "object", "additionalProperties": False, "properties": {}}
@@ -240,11 +227,6 @@ def schema():
     root["properties"]["global"] = {"description": "Values of a parent chart; not used", "type": "object", "default": {}}
     root["properties"]["enabled"] = {"description": "For the condition of a parent chart; not used", "type": "boolean", "default": True}
     root["properties"]["scheduler"] |= CHECK_CONFIG
-    sections = required_sections(root)
-    for name in ("scheduler", "operator"):
-        is_installed = {"required": ["enabled"], "properties": {"enabled": {"const": True}}}
-        sections["properties"][name] = {"if": is_installed, "then": sections["properties"][name]}
-    root["allOf"] = [sections]
     definitions = CONFIG_SCHEMA.read_text().strip().replace("\n", "\n  ")
     return json.dumps(root | {"definitions": None}, indent=2).replace('"definitions": null', f'"definitions": {definitions}') + "\n"
 

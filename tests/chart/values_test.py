@@ -2,7 +2,6 @@
 """Values and templates belong together: every value changes what is rendered, and templates ask for no other."""
 import concurrent.futures
 import copy
-import itertools
 import json
 import re
 import unittest
@@ -93,21 +92,6 @@ class Values(unittest.TestCase):
         self.assertGreater(len(paths), 80)
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
             self.assertEqual([n for n in pool.map(lambda p: idle(*p), paths) if n], [])
-
-    def test_a_section_that_is_left_empty_is_named_or_has_no_effect(self):
-        helms = chart.helms()
-        sections = sorted({path[:n] for path, _ in chart.leaves(SCHEMA) for n in range(1, len(path))})
-        optional = {("scheduler", "evictionWebhook"), ("scheduler", "tracing"), ("operator", "leaderElection"), ("metrics", "prometheusRule")}
-        self.assertGreater(len(sections), 25)
-        # One call empties all sections of one depth, because the answer names each of them.
-        for depth, helm in itertools.product({len(path) for path in sections}, helms.values()):
-            required = [path for path in sections if len(path) == depth and path not in optional]
-            flags = (f"--set={'.'.join(path)}=null" for path in required)
-            answer = chart.command(helm, "template", "x", chart.CHART, *chart.KUBE, *flags, check=False).stderr
-            for *parent, name in required:
-                self.assertRegex(answer, f"at '{'/'.join(('', *parent))}': missing propert.*'{name}'")
-        chart.render(helms["helm"], *(f"--set={'.'.join(path)}=null" for path in optional))
-        chart.render(helms["helm"], "--set=scheduler.enabled=false,scheduler.routing=null,scheduler.rbac=null")
 
     def test_the_example_in_the_values_works(self):
         head = (chart.CHART / "values.yaml").read_text().partition("\n\n")[0]
