@@ -260,9 +260,9 @@ class SetupAdvisor {
     ends_dry_run_ = values_.empty();
     setUnless(!ends_dry_run_, "scheduler.config.rebalancing.mode=Enabled");
     if (ends_dry_run_) return;
-    note("setup-rebalancer", "the rebalancer starts in mode DryRun, so it moves no pods",
-         "see its plan with kubectl stowage rebalance, and then run this check again for the "
-         "command that switches to mode Enabled");
+    note("setup-dry-run", "in mode DryRun, the rebalancer moves no pods",
+         "see its plan with kubectl stowage rebalance. If you agree with it, set "
+         "scheduler.config.rebalancing.mode to Enabled");
   }
 
   void adviseRebalancer() {

@@ -131,7 +131,7 @@ TEST_F(SetupAdvice, WarnsOfLostDataBeforeTheRebalancerMovesSingleReplicas) {
 TEST_F(SetupAdvice, StartsTheRebalancerInDryRunInEveryForm) {
   const auto moves_no_pod =
       AllOf(HasSubstr("mode=DryRun"), Not(HasSubstr("mode=Enabled")),
-            HasSubstr("kubectl stowage rebalance"), HasSubstr("switches to mode Enabled"),
+            HasSubstr("kubectl stowage rebalance"), HasSubstr("rebalancing.mode to Enabled"),
             HasSubstr("evictionWebhook.enabled=true"));
   EXPECT_THAT(advice(), moves_no_pod) << "a new installation";
   given = inputFromFiles(cluster);
@@ -147,7 +147,9 @@ TEST_F(SetupAdvice, StartsTheRebalancerInDryRunInEveryForm) {
 TEST_F(SetupAdvice, EnablesTheRebalancerInAStepOfItsOwn) {
   InstalledProgram& program = install();
   program.rebalancing->mode = config::RebalancingMode::kDryRun;
-  EXPECT_THAT(advice(), AllOf(HasSubstr("allNamespaces=true"), Not(HasSubstr("mode="))));
+  // A user who leaves another feature off must also learn how to leave the mode DryRun.
+  EXPECT_THAT(advice(), AllOf(HasSubstr("allNamespaces=true"), Not(HasSubstr("mode=")),
+                              HasSubstr("set scheduler.config.rebalancing.mode to Enabled")));
   program.all_namespaces = program.serves_webhook = program.start_first.enabled = true;
   program.rebalancing->routed_to = "stowage-scheduler";
   EXPECT_THAT(advice(), AllOf(HasSubstr("--set scheduler.config.rebalancing.mode=Enabled"),
