@@ -4,13 +4,12 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-name=${1#./}
-name=${name#tests/unit/}
-name=${name#lib/}
-name=${name#cmd/}
+name=${1#"$PWD"/}
+name=${name,,}
+for prefix in ./ tests/ unit/ lib/ cmd/; do name=${name#"$prefix"}; done
 name=${name%%/*}
 name=${name%-stowage}
-for folder in "tests/unit/${name//-/_}"{,_cmd}; do
+for folder in "tests/unit/${name//[-.]/_}"{,_cmd}; do
   if [[ -e $folder/CMakeLists.txt ]]; then
     echo "$folder"
     exit

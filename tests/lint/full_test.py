@@ -156,6 +156,7 @@ class OneFolder(Checkout):
             "placement": "placement",
             "lib/placement/": "placement",
             "tests/unit/placement": "placement",
+            f"{ROOT}/lib/Placement": "placement",
             "cmd/scheduler": "scheduler_cmd",
             "cmd/kubectl-stowage": "kubectl",
         }.items():
