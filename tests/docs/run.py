@@ -102,6 +102,7 @@ class Cluster:
 
     def start_release(self):
         """What the kubelets would do for the pods of both Deployments."""
+        self.end_programs()  # An earlier page may have installed the release, and its programs use the same ports.
         config = self.folder / "scheduler.yaml"
         self.shorten_waits()
         self.follow(config)
