@@ -16,14 +16,15 @@ class Process:
         fields = (self.proc / "stat").read_text(encoding="utf-8").rsplit(")", 1)[1].split()
         return (int(fields[11]) + int(fields[12])) / TICKS
 
-    def settled_cpu(self, limit=10.0):
+    def settled_cpu(self, limit=20.0):
         """CPU time once the process has come to rest: what follows a binding, such as events, is part of its price."""
         deadline = time.monotonic() + limit
         last = self.cpu()
         while time.monotonic() < deadline:
-            time.sleep(0.5)
+            time.sleep(1)
             now = self.cpu()
-            if now - last <= 0.02:
+            # A scheduler that writes its last events to a slow server needs only one or two ticks a second.
+            if now == last:
                 break
             last = now
         return self.cpu()
