@@ -35,9 +35,11 @@ constexpr double kMinNodesForFailover = 2;
 constexpr double kGapPerNode = 0.25;
 // Giving up without a result loses the whole saving, so the first result may take more effort.
 constexpr std::size_t kFirstResultEffortFactor = 2;
-// The gaps usually make the lower bound itself fail, so the first trial adds one node in this many.
+// The lower bound is usually too small, because pods do not fill nodes exactly. The first trial
+// therefore adds one node for every 25 nodes.
 constexpr std::size_t kFirstGuessDivisor = 25;
-// The best count tends to be near the lower bound, so a range is split at its first third.
+// The smallest number of nodes that works is usually close to the lower bound. The search therefore
+// tries the number that is one third of the way from the lower bound to the upper bound.
 constexpr std::size_t kRangeDivisor = 3;
 
 struct SizeCandidate {
