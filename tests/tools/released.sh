@@ -5,7 +5,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/common.sh
 source scripts/lib/common.sh
 
-readonly RELEASE=7f26a354adba3538d580b7f5276d955182052eb6
+readonly RELEASE=79d3c06eb4eb1fb8c288f70eca9bf2f3e6599f10
 
 usage() {
   cat <<'HELP'
