@@ -58,8 +58,8 @@ struct Operation {
   // Containers that this operation, or one that it continues, has changed in place.
   std::vector<ContainerMark> was = {};
   bool down_before = false;  // the member was not available when the operation began
-  // Restart in place: all agents that had to be asked have agreed, and the shard's
-  // PodDisruptionBudget has been raised.
+  // All agents that had to be asked have agreed. For a restart in place, the shard's
+  // PodDisruptionBudget has been raised. For a scale-in, `leave` may have been sent.
   bool agreed = false;
   // An Update to the pod's own revision, because of kMoveRequestedCondition.
   bool move = false;

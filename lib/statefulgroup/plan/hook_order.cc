@@ -27,19 +27,6 @@ bool mustEndBefore(const HookCall& recorded, const HookCall& call) {
   return recorded.verb != call.verb && recorded.subject == call.subject;
 }
 
-// An agent kills a hook after its timeout, and the operator starts none on an unreachable node.
-bool mayBeRunning(const Member& member, HookVerb verb, WallTime now) {
-  const auto is_stopped_agent = [](const kubeapi::MemberContainerStatus& container) {
-    return container.name == "stowage-agent" && !container.waiting_reason.empty();
-  };
-  if (kubeapi::isTerminal(*member.pod) ||
-      std::ranges::any_of(member.pod->init_container_statuses, is_stopped_agent))
-    return false;
-  if (member.node.state != ObservedNode::State::kUnreachable)
-    return member.node.state == ObservedNode::State::kReady;
-  return !member.node.since || now - *member.node.since <= hookTimeoutOf(*member.pod, verb);
-}
-
 // Returns the step that `call` needs because of the call that is recorded in `other`, if any.
 std::optional<NextCall> awaitEnd(const HookInput& input, const HookCall& call,
                                  const HookCall& recorded, const Member& other) {
@@ -101,6 +88,19 @@ std::optional<NextCall> stepBefore(const HookInput& input, const HookCall& call,
 }
 
 }  // namespace
+
+// An agent kills a hook after its timeout, and the operator starts none on an unreachable node.
+bool mayBeRunning(const Member& member, HookVerb verb, WallTime now) {
+  const auto is_stopped_agent = [](const kubeapi::MemberContainerStatus& container) {
+    return container.name == "stowage-agent" && !container.waiting_reason.empty();
+  };
+  if (kubeapi::isTerminal(*member.pod) ||
+      std::ranges::any_of(member.pod->init_container_statuses, is_stopped_agent))
+    return false;
+  if (member.node.state != ObservedNode::State::kUnreachable)
+    return member.node.state == ObservedNode::State::kReady;
+  return !member.node.since || now - *member.node.since <= hookTimeoutOf(*member.pod, verb);
+}
 
 NextCall callInOrder(const HookInput& input, HookCall call, const Member& agent) {
   const kubeapi::group::Spec& spec = input.observed.group->spec;

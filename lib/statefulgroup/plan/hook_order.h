@@ -6,6 +6,9 @@
 
 namespace stowage::statefulgroup {
 
+// Returns whether a hook that was started in the member's pod may still be running.
+bool mayBeRunning(const Member& member, HookVerb verb, WallTime now);
+
 // Returns the step that sends a `join`, `leave` or `removeShard`, or the one that must come first.
 NextCall callInOrder(const HookInput& input, HookCall call, const Member& agent);
 

@@ -23,6 +23,10 @@ namespace {
 // call. So the result must last until the budget is raised and slow sync checks have ended.
 constexpr base::Duration kSlowGateLifetime = std::chrono::seconds(30);
 
+// How long the agent of an unavailable member may be silent about its `leave` before a peer is
+// asked. It outlasts a few lost answers, but not an agent that has stopped with its database.
+constexpr std::int32_t kSilentLeaveSeconds = 30;
+
 // Returns the latest attempt of this reconcile, or nullptr.
 const HookAttempt* attemptOf(const HookInput& input, HookVerb verb) {
   const HookAttempt* latest = nullptr;
@@ -50,19 +54,15 @@ bool skipsHealthGate(const Member& member, const Spec& spec) {
          (isOutdatedAndUnanswered(member, spec) && !hasFallenBehind(*member.pod));
 }
 
-// The gate may refuse a member that has left, and could not stop a running `leave` anyway.
-bool hasAcceptedLeave(const HookInput& input) {
-  return std::ranges::any_of(input.goal.shard.members, [&](const Member& agent) {
-    const HookCall* leave = input.calls.find(agent.replica, HookVerb::kLeave, input.goal.id);
-    return leave != nullptr && (leave->phase == HookCall::Phase::kRunning ||
-                                leave->phase == HookCall::Phase::kSucceeded);
-  });
+// From then on the gate may refuse because of that very `leave`, and could not undo it anyway.
+bool hasSentLeave(const HookGoal& goal) {
+  return goal.is_permanent && goal.operation != nullptr && goal.operation->agreed;
 }
 
 NextCall nextOfHealthGate(const HookInput& input, const Spec& spec) {
   const HookGoal& goal = input.goal;
   if (spec.health_gates.mode == kubeapi::group::GateMode::kNone ||
-      skipsHealthGate(goal.member, spec) || hasAcceptedLeave(input))
+      skipsHealthGate(goal.member, spec) || hasSentLeave(goal))
     return {};
   const HookCall* gate = input.calls.find(goal.member.replica, HookVerb::kPreDisruption, goal.id);
   if (gate != nullptr && gate->slow_success_at &&
@@ -113,7 +113,38 @@ bool hasOwnLeaveFailedTooLong(const HookInput& input, const Spec& spec, HookAnsw
   const WallTime since = refuses && of_sidecar
                              ? std::min(*call->failing_since, *call->refused_since)
                              : *call->failing_since;
-  return input.now - since >= std::chrono::seconds(spec.membership.timeout_seconds);
+  const std::int32_t seconds = spec.membership.timeout_seconds;
+  return input.now - since >= std::chrono::seconds(input.goal.member.available()
+                                                       ? seconds
+                                                       : std::min(seconds, kSilentLeaveSeconds));
+}
+
+// A member may become unready while it hands its data over, and a peer would then drop it. A new
+// operator knows only that `leave` was sent, so it asks the member unless a peer has the call.
+bool mayRunOwnLeave(const HookInput& input) {
+  using Phase = HookCall::Phase;
+  const HookGoal& goal = input.goal;
+  if (!hasSentLeave(goal) || goal.member.phase == MemberPhase::kPending ||
+      !mayBeRunning(goal.member, HookVerb::kLeave, input.now))
+    return false;
+  const auto phase_in = [&](const Member& agent) {
+    const HookCall* call = input.calls.find(agent.replica, HookVerb::kLeave, goal.id);
+    return call == nullptr ? Phase::kWaiting : call->phase;
+  };
+  const Phase own = phase_in(goal.member);
+  if (own != Phase::kWaiting) return own == Phase::kRunning || own == Phase::kUnknown;
+  return std::ranges::all_of(goal.shard.members,
+                             [&](const Member& any) { return phase_in(any) == Phase::kWaiting; });
+}
+
+NextCall sendLeave(const HookInput& input, const HookCall& leave, const Member& agent) {
+  NextCall next = callInOrder(input, leave, agent);
+  const bool is_sent = (next.step == HookStep::kCall || next.step == HookStep::kRecordAndCall) &&
+                       input.may_call && !isOmitted(leave.verb, input.observed.group->spec);
+  if (is_sent && input.goal.operation != nullptr && !hasSentLeave(input.goal) &&
+      !input.has_recorded_leave)
+    next.step = HookStep::kRecordLeave;
+  return next;
 }
 
 // Never skipped: a deleted member that still counts brings the shard closer to the loss of its
@@ -126,20 +157,22 @@ NextCall nextOfLeave(const HookInput& input, const Spec& spec) {
   if (const HookAttempt* join = attemptOf(input, HookVerb::kJoin))
     return stepAfter(*join, HookStep::kStay);
   const Member* peer = peerOf(goal, input.calls);
-  if (!member.available() && peer == nullptr) return deny("no available member can be asked");
+  const bool is_own = member.available() || mayRunOwnLeave(input);
+  const HookAttempt* last = attemptOf(input, HookVerb::kLeave);
+  if (!is_own && peer == nullptr && last == nullptr)
+    return deny("no available member can be asked");
   if (spec.membership.mode == HookMode::kPodAnnotation && goal.pod.meta.uid.empty())
     return deny("the member has no pod that could be asked by annotation");
   const HookCall leave = callAbout(goal, HookVerb::kLeave, goal.id);
   const HookCall stay = callAbout(goal, HookVerb::kJoin, goal.id + "/stay");
   const bool may_stay = member.wanted && member.available();
-  const HookAttempt* last = attemptOf(input, HookVerb::kLeave);
   if (last == nullptr) {
     // The annotation holds only the last request, so `leave` would replace that of `join`.
     const Symbol* asked = goal.pod.meta.annotations.find(kRequestAnnotation);
     if (may_stay && asked != nullptr && asked->view() == requestAnnotationOf(stay))
       return callInOrder(input, stay, member);
-    const bool by_peer = peer != nullptr && (!member.available() || member.agent.missing);
-    return callInOrder(input, leave, by_peer ? *peer : member);
+    const bool by_peer = peer != nullptr && (!is_own || member.agent.missing);
+    return sendLeave(input, leave, by_peer ? *peer : member);
   }
   if (last->agent == &member && peer != nullptr &&
       hasOwnLeaveFailedTooLong(input, spec, last->answer.kind))

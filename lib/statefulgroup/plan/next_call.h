@@ -13,9 +13,9 @@
 //
 // `leave` is called only if the member is removed for good, by a scale-in or a replacement of its
 // volumes, and its shard stays. It is never called for an update, or if the whole shard is removed.
-// If no agent runs in the pod, the three steps before it are skipped. While it is running, or once
-// it has succeeded, `pre-disruption` is skipped. `leave` is called in:
-//   - the member's own agent, if the member is available;
+// If no agent runs in the pod, the three steps before it are skipped. Once it has been sent, as
+// recorded in the pod's operation, `pre-disruption` is skipped. `leave` is called in:
+//   - the member's own agent, if the member is available or the hook may be running there;
 //   - an available peer, if the member is unavailable or has no agent. Without one, it waits;
 //   - a peer, too, once its own agent has failed or refused for membership.timeoutSeconds.
 // If `leave` is refused and the spec wants the member again, `join` is called, and it stays.
@@ -58,6 +58,8 @@ struct HookGoal {
   const kubeapi::MemberPod& pod;  // It has only a name if the member has no pod.
   std::string id = {};            // The id of the operation, or of the shard's removal.
   bool is_permanent = false;      // The member is removed for good.
+  // For kDisrupt, the operation as it is recorded on the pod.
+  const Operation* operation = nullptr;
 };
 
 // A call that this reconcile has already made for the goal.
@@ -76,12 +78,14 @@ struct HookInput {
   const std::vector<HookAttempt>& attempts;
   WallTime now;
   bool may_call = true;  // This is false once the reconcile has waited too long for agents.
+  bool has_recorded_leave = false;  // This reconcile has carried out kRecordLeave.
 };
 
 // The comments name the fields of NextCall.
 enum class HookStep : std::uint8_t {
   kCall,           // Send `call` to `agent`.
   kRecordAndCall,  // Write it on the agent's pod first, for the next operator.
+  kRecordLeave,    // First record in the pod's operation that `leave` is sent.
   kWait,           // Do not send it. `answer` says why, and counts as the agent's.
   kVerify,         // First read the records in the shard of `other` from the API server.
   kPoll,           // First ask `other` whether its recorded call has ended.

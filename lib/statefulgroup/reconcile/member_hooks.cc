@@ -87,6 +87,16 @@ HookAnswer MemberHooks::recordAndCall(const NextCall& next, const HookGoal& goal
   return answer;
 }
 
+// The patch has no resourceVersion, because this reconcile may already have changed the pod. It
+// must not count as another client's change, for which the removal would start again.
+Answer MemberHooks::recordLeave(const HookGoal& goal) {
+  Operation operation = *goal.operation;
+  operation.agreed = true;
+  calls_.of(goal.member).changed_during = goal.id;
+  return context_.writes.patch(Resource::kPods, goal.pod.meta.name.str(), {goal.pod.meta.uid, {}},
+                               annotationPatch(kOperationAnnotation, encodeOperation(operation)));
+}
+
 // The member was to leave, its agent refused, and the spec wants it again. The agent has confirmed
 // that it is a member, so the operation ends.
 ActionResult MemberHooks::stay(const Member& member) {
@@ -125,7 +135,8 @@ std::optional<ActionResult> MemberHooks::retry(const HookGoal& goal) {
 }
 
 // Returns a result if the step ends the work on this goal.
-std::optional<ActionResult> MemberHooks::take(const NextCall& next, const HookGoal& goal) {
+std::optional<ActionResult> MemberHooks::take(const NextCall& next, HookInput& input) {
+  const HookGoal& goal = input.goal;
   const auto wait = [&](std::string reason) {
     addAttempt(next, goal, {HookAnswer::Kind::kWorking, std::move(reason)});
   };
@@ -135,6 +146,13 @@ std::optional<ActionResult> MemberHooks::take(const NextCall& next, const HookGo
       break;
     case HookStep::kRecordAndCall:
       addAttempt(next, goal, recordAndCall(next, goal));
+      break;
+    case HookStep::kRecordLeave:
+      if (const Answer written = recordLeave(goal); !written.ok())
+        return isRefused(written)
+                   ? ActionResult{End::kDenied, failureToAnnotate(goal.member, written)}
+                   : resultOf(written);
+      input.has_recorded_leave = true;
       break;
     case HookStep::kWait:
       addAttempt(next, goal, next.answer);
@@ -172,14 +190,14 @@ std::optional<ActionResult> MemberHooks::take(const NextCall& next, const HookGo
   return std::nullopt;
 }
 
-// The loop ends, because each step adds an attempt, removes a record or verifies a shard.
+// The loop ends, because each step adds an attempt, changes a record or verifies a shard.
 ActionResult MemberHooks::pursue(const HookGoal& goal) {
   calls_.beginMember();
   attempts_.clear();
-  const HookInput input{context_.observed, calls_.shards(), context_.memory.hooks, goal,
-                        attempts_,         context_.now,    calls_.mayAsk()};
+  HookInput input{context_.observed, calls_.shards(), context_.memory.hooks, goal,
+                  attempts_,         context_.now,    calls_.mayAsk()};
   std::optional<ActionResult> result;
-  while (!result) result = take(nextCall(input), goal);
+  while (!result) result = take(nextCall(input), input);
   return *result;
 }
 
@@ -202,7 +220,7 @@ ActionResult MemberHooks::beforeDisruption(const Disruption& disruption) {
   const auto [shard, member] = calls_.find(disruption.replica);
   if (member == nullptr || !member->hasPod()) return {End::kStale, "the member is not there"};
   return pursue({HookGoal::Kind::kDisrupt, *shard, *member, disruption.pod, disruption.operation.id,
-                 disruption.isPermanent()});
+                 disruption.isPermanent(), &disruption.operation});
 }
 
 ActionResult MemberHooks::leaveInAbsence(const Disruption& disruption) {

@@ -45,12 +45,13 @@ class MemberHooks {
 
  private:
   ActionResult pursue(const HookGoal& goal);
-  std::optional<ActionResult> take(const NextCall& next, const HookGoal& goal);
+  std::optional<ActionResult> take(const NextCall& next, HookInput& input);
   std::optional<ActionResult> retry(const HookGoal& goal);
   void addAttempt(const NextCall& next, const HookGoal& goal, HookAnswer answer);
   HookAnswer call(const NextCall& next, const HookGoal& goal);
   HookAnswer recordAndCall(const NextCall& next, const HookGoal& goal);
   Answer writeRecord(const Member& member, const std::optional<HookCall>& call);
+  Answer recordLeave(const HookGoal& goal);
   bool verifyRecords(const ShardView& shard);
   void poll(const Member& other);
   ActionResult stay(const Member& member);

@@ -187,7 +187,11 @@ void HookExplorer::step(std::optional<HookFault> fault, int writes) {
     course_.log += " (" + hook + ")";
   for (const std::string& violation : checker.violations()) fail(violation);
   for (const std::string& violation : std::exchange(agents.violations, {})) {
-    if (!course_.has_lost_record || !violation.starts_with("I17")) fail(violation);
+    // An agent that stays silent cannot be told from one that has stopped.
+    const bool is_unavoidable =
+        (course_.has_lost_record && violation.starts_with("I17")) ||
+        (lasts(HookFault::kLostAnswers) && violation.starts_with(SimulatedAgents::kCutsLeaveShort));
+    if (!is_unavoidable) fail(violation);
   }
 }
 

@@ -71,6 +71,8 @@ void SimulatedAgents::update() {
 // Changes the application as the hook's command would. Returns whether that has succeeded.
 bool SimulatedAgents::apply(const Run& run) {
   if (run.verb == HookVerb::kSwitchover) return switch_over(run.pod, run.candidate);
+  if (run.verb == HookVerb::kPreDisruption) return !leaving.contains(run.subject);
+  if (run.verb == HookVerb::kJoin) leaving.erase(run.subject);
   if (run.verb == HookVerb::kLeave) members.erase(run.subject);
   if (run.verb == HookVerb::kRemoveShard)
     std::erase_if(members, [&](const std::string& member) {
@@ -101,7 +103,12 @@ void SimulatedAgents::checkStart(const Run& run) {
         (areOpposite(run, other->second) || areOpposite(other->second, run)))
       violations.push_back(fmt::format("I17 {} starts while {} runs in {}", started.back(),
                                        text(other->second.verb), pod));
+    if (run.verb == HookVerb::kLeave && pod == run.subject && other != agent.running.end() &&
+        other->second.verb == HookVerb::kLeave && other->second.subject == pod &&
+        agent.lanes.runIn(Verb::kChange).last_failure.empty())
+      violations.push_back(std::string(kCutsLeaveShort) + pod);
   }
+  if (run.verb == HookVerb::kLeave) leaving.insert(run.subject);
   if (run.verb == HookVerb::kJoin) joined_since_removal_.insert(shardIndexOf(run.pod));
   if (run.verb == HookVerb::kRemoveShard) {
     emptied_shards.insert(shardIndexOf(run.pod));
@@ -180,7 +187,8 @@ std::string SimulatedAgents::differenceFromPods() const {
 }
 
 std::string SimulatedAgents::describe() const {
-  std::string all = fmt::format("{} {} {}", members, emptied_shards, joined_since_removal_);
+  std::string all =
+      fmt::format("{} {} {} {}", members, leaving, emptied_shards, joined_since_removal_);
   for (const auto& [pod, agent] : agents_) {
     for (const std::string& key : agent.lanes.succeeded()) all += pod + key;
     for (const Verb::Lane lane : {Verb::kSwitchover, Verb::kChange, Verb::kGateBefore}) {

@@ -2,13 +2,15 @@
 // start and what calls return, and only the commands are simulated. They take time, and change
 // which members and shards belong to the simulated application. Whenever a hook starts, the class
 // checks that no opposite hook is running, such as `join` and `leave` for the same member (I17 in
-// docs/reference/statefulgroup.md). It can be copied, and is not thread safe.
+// docs/reference/statefulgroup.md), and that no peer cuts a member's own `leave` short. It can be
+// copied, and is not thread safe.
 #pragma once
 
 #include <functional>
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/clock.h"
@@ -23,6 +25,8 @@ class SimulatedAgents {
     base::Duration takes{};
     bool succeeds = true;
   };
+
+  static constexpr std::string_view kCutsLeaveShort = "a peer cuts short the running leave of ";
 
   // Both arguments must outlive this object.
   SimulatedAgents(const SimulatedCluster& cluster, const base::Clock& clock)
@@ -54,6 +58,9 @@ class SimulatedAgents {
   std::set<std::string> members;
   // The shards in which removeShard has started, and that no `join` hook has added again since.
   std::set<int> emptied_shards;
+  // The members whose `leave` has started, and that have not joined since. Like a check that all
+  // members are normal, their `pre-disruption` fails.
+  std::set<std::string> leaving;
 
  private:
   struct Run {

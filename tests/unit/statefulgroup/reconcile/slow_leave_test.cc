@@ -1,0 +1,108 @@
+// Tests a `leave` that takes long or fails. hook_model_test.cc combines it with other faults.
+#include <gmock/gmock.h>
+
+#include "testing/statefulgroup/agent_facts.h"
+#include "unit/statefulgroup/reconcile/hooks_fixture.h"
+
+namespace stowage::testing {
+namespace {
+
+using statefulgroup::HookAnswer;
+using statefulgroup::HookRequest;
+using statefulgroup::HookVerb;
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+using ::testing::SizeIs;
+
+// db-0-3 leaves. Its health gate refuses once `leave` has been called, and a peer drops it at once.
+class SlowLeave : public MemberHooksTest {
+ protected:
+  SlowLeave() {
+    scale(4);
+    hooks.answer = [this](const HookRequest& request) -> HookAnswer {
+      if (request.verb == HookVerb::kPreDisruption && !leave_agents_.empty())
+        return {HookAnswer::Kind::kRefused, "a member is leaving"};
+      if (request.verb != HookVerb::kLeave) return {};
+      leave_agents_.insert(request.agent.meta.name.str());
+      return request.agent.meta.name == "db-0-3" ? HookAnswer{own_answer_, "own"} : HookAnswer{};
+    };
+    scale(3);
+  }
+  void scale(int replicas) {
+    put(1, replicas, hook(members({{"consensus", {{"type", "None"}}}}), "healthGates", "HTTP"));
+  }
+  void answerAfter(int seconds, HookAnswer::Kind answer) {
+    own_answer_ = answer;
+    clock.advance(std::chrono::seconds(seconds));
+    settle();
+  }
+  void becomeUnready() {
+    unready = {"db-0-3"};
+    cluster.setReady("db-0-3", false);
+  }
+
+  HookAnswer::Kind own_answer_ = HookAnswer::Kind::kWorking;
+  std::set<std::string> leave_agents_;
+};
+
+TEST_F(SlowLeave, RunsAgainAfterAFailureAndARestartOfTheOperator) {
+  answerAfter(60, HookAnswer::Kind::kRefused);
+  EXPECT_THAT(reason(), HasSubstr("leave of db-0-3"));
+  restart();
+  answerAfter(5, HookAnswer::Kind::kDone);
+  EXPECT_THAT(pods(), SizeIs(3));
+  EXPECT_THAT(leave_agents_, ElementsAre("db-0-3"));
+}
+
+TEST_F(SlowLeave, StillWaitsForOtherMembersThatAreBehind) {
+  hooks.is_out_of_sync = [](const std::string& pod) { return pod == "db-0-0" || pod == "db-0-1"; };
+  answerAfter(5, HookAnswer::Kind::kDone);
+  EXPECT_THAT(pods(), SizeIs(4));
+}
+
+TEST_F(SlowLeave, AsksTheGateAgainIfTheMemberStaysAndLeavesLater) {
+  own_answer_ = HookAnswer::Kind::kRefused;
+  scale(4);
+  EXPECT_THAT(
+      noteOn(*cluster.find(statefulgroup::Resource::kPods, "db-0-3"), "stowage.dev/operation"),
+      IsEmpty());
+  hooks.asked.clear();
+  scale(3);
+  EXPECT_THAT(reason(), HasSubstr("a member is leaving"));
+  EXPECT_THAT(hooks.asked, Not(Contains("leave db-0-3")));
+}
+
+TEST_F(SlowLeave, ContinuesInAnUnreadyMemberAcrossARestartAndALostAnswer) {
+  becomeUnready();
+  answerAfter(600, HookAnswer::Kind::kWorking);
+  restart();
+  answerAfter(5, HookAnswer::Kind::kFailed);
+  answerAfter(600, HookAnswer::Kind::kWorking);
+  EXPECT_THAT(pods(), SizeIs(4));
+  answerAfter(5, HookAnswer::Kind::kDone);
+  EXPECT_THAT(pods(), SizeIs(3));
+  EXPECT_THAT(leave_agents_, ElementsAre("db-0-3"));
+}
+
+TEST_F(SlowLeave, GoesToAPeerIfItFailsInAnUnreadyMember) {
+  becomeUnready();
+  answerAfter(5, HookAnswer::Kind::kRefused);
+  answerAfter(5, HookAnswer::Kind::kRefused);
+  EXPECT_THAT(pods(), SizeIs(3));
+  EXPECT_THAT(leave_agents_, SizeIs(2));
+}
+
+TEST_F(SlowLeave, GoesToAPeerIfTheAgentOfAnUnreadyMemberStaysSilent) {
+  becomeUnready();
+  answerAfter(5, HookAnswer::Kind::kFailed);
+  answerAfter(29, HookAnswer::Kind::kFailed);
+  EXPECT_THAT(pods(), SizeIs(4));
+  answerAfter(1, HookAnswer::Kind::kFailed);
+  EXPECT_THAT(pods(), SizeIs(3));
+}
+
+}  // namespace
+}  // namespace stowage::testing
