@@ -144,7 +144,7 @@ class Conditions {
   }
 
   static std::string withCause(const std::string& text, const std::string& cause) {
-    return cause.empty() ? text : text + "; " + cause;
+    return text.empty() || cause.empty() ? text + cause : text + "; " + cause;
   }
 
   // Why clients cannot write, if an agent reports that.
@@ -195,7 +195,7 @@ class Conditions {
     if (!asWanted(view_)) {
       if (mode == GroupMode::kPaused) return {"False", "Paused", ""};
       if (!input_.plan.halted.empty()) return {"False", "ProgressDeadlineExceeded", stuck()};
-      return {"False", "Progressing", waitsFor()};
+      return {"False", "Progressing", withCause(waitsFor(), waitOfDrains(view_))};
     }
     if (std::string problem = problemOfRoleHook(); !problem.empty())
       return {"False", "RoleUnknown", std::move(problem)};
@@ -306,7 +306,8 @@ class Conditions {
     if (!found.now && !input_.headless_conflict.empty())
       return {"True", "NameConflict",
               input_.headless_conflict + ": members may not find each other by name"};
-    if (found.reason == kMemberBehind) found.message = withCause(found.message, waitsFor());
+    if (found.reason == kMemberBehind)
+      found.message = withCause(withCause(found.message, waitsFor()), waitOfDrains(view_));
     return {found.now ? "True" : "False", std::move(found.reason), std::move(found.message)};
   }
 

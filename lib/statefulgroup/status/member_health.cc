@@ -6,6 +6,8 @@
 
 #include "base/parse_number.h"
 #include "statefulgroup/labels.h"
+#include "statefulgroup/plan/disruption.h"
+#include "statefulgroup/plan/roles.h"
 #include "statefulgroup/plan/unavailable.h"
 
 namespace stowage::statefulgroup {
@@ -35,6 +37,13 @@ bool fellBehindByItself(const Member& member) {
   return !member.operation && member.pod->meta.annotations.find(kCaughtUpAnnotation) != nullptr;
 }
 
+bool allowsNoEviction(const ShardView& shard, const ObservedGroup& view) {
+  const auto ready = shard.copies + std::ranges::count_if(shard.members, isReady);
+  return std::ranges::any_of(view.budgets.shards, [&](const ObservedBudget& budget) {
+    return budget.shard == shard.index && budget.wanted >= ready;
+  });
+}
+
 }  // namespace
 
 std::optional<WallTime> catchUpDeadline(const Member& member, const ObservedGroup& view) {
@@ -58,6 +67,31 @@ int workingVoters(const ShardView& shard, const ObservedGroup& view) {
     const auto deadline = catchUpDeadline(member, view);
     return member.voter && member.available() && (!deadline || view.now < *deadline);
   }));
+}
+
+// Every update has members that are catching up, so these count only late or during a drain.
+std::string waitOfDrains(const ObservedGroup& view) {
+  const kubeapi::StatefulGroup& group = *view.observed.group;
+  for (const ShardView& shard : view.shards) {
+    const bool is_drained = std::ranges::any_of(
+        shard.members, [](const Member& any) { return isReady(any) && any.node.isDraining(); });
+    for (const Member& member : shard.members) {
+      const auto deadline = catchUpDeadline(member, view);
+      if (!deadline || !(is_drained || fellBehindByItself(member) || *deadline <= view.now) ||
+          !allowsNoEviction(shard, view))
+        continue;
+      const std::string_view pod = member.pod->meta.name.view();
+      std::string text =
+          fmt::format("drains of the nodes of shard {} wait until {} is in sync", shard.index, pod);
+      // A deletion bypasses the budget, so the other members must suffice.
+      if (&member == leaderOf(shard, group.spec) ||
+          shard.votersInSync() < minAvailableVoters(shard, group.spec))
+        return text + ": repair it";
+      return fmt::format("{}: repair it, or recreate its pod: kubectl delete pod {} -n {}", text,
+                         pod, group.meta.ns.view());
+    }
+  }
+  return {};
 }
 
 const Member* memberWithProblem(const ObservedGroup& view) {

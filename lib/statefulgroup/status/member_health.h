@@ -15,6 +15,9 @@ std::optional<WallTime> catchUpDeadline(const Member& member, const ObservedGrou
 // Counts the available voters, except those that are still behind after their grace period.
 int workingVoters(const ShardView& shard, const ObservedGroup& view);
 
+// Says that drains wait for a member that is behind, and what a user can do. It is empty otherwise.
+std::string waitOfDrains(const ObservedGroup& view);
+
 // Returns the first member that reports an outage, else one that reports a problem, else nullptr.
 const Member* memberWithProblem(const ObservedGroup& view);
 // Returns "POD reports: TEXT".

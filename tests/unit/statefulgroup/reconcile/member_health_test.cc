@@ -55,6 +55,23 @@ TEST_F(MemberHealth, ADeposedLeaderIsBehindWithoutHealthGates) {
   EXPECT_EQ(condition("Degraded"), "True/MemberBehind");
 }
 
+TEST_F(MemberHealth, TheStatusSaysThatDrainsWaitForAMemberThatIsBehind) {
+  answers_["db-0-1"] = {HookAnswer::Kind::kRefused, "no link"};
+  view.nodes["node-of-db-0-1"].unschedulable = true;
+  runFor(25);
+  EXPECT_FALSE(cluster.mayBeEvicted("db-0-1"));
+  EXPECT_THAT(messageOf("Ready"), HasSubstr("drains of the nodes of shard 0 wait until db-0-1"));
+  runFor(60);
+  EXPECT_THAT(messageOf("Degraded"), HasSubstr("kubectl delete pod db-0-1 -n ns"));
+  EXPECT_THAT(takeRemovals(), ::testing::IsEmpty());
+}
+
+TEST_F(MemberHealth, TheStatusAdvisesNoDeletionThatTheShardCannotSpare) {
+  answers_["db-0-1"] = answers_["db-0-2"] = {HookAnswer::Kind::kRefused, "no link"};
+  runFor(25);
+  EXPECT_THAT(messageOf("Ready"), ::testing::EndsWith("is in sync: repair it"));
+}
+
 TEST_F(MemberHealth, MembersThatStayBehindCauseDegradedAndThenQuorumLost) {
   answers_["db-0-1"] = {HookAnswer::Kind::kRefused, "no link"};
   runFor(50);
