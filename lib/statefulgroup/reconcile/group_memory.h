@@ -67,6 +67,8 @@ struct GroupMemory {
   Symbol group_uid;
   GroupCalls hooks = {};
   std::map<Symbol, SyncRecord> sync_records = {};  // by uid of the pod
+  // When the leader stepped down in a switchover that is still running, by the name of its Service.
+  std::map<std::string, base::WallTime> stepped_down = {};
   // The next reconcile begins with this shard, because the one before it used up the time.
   std::size_t first_shard = 0;
   RolloutMemory rollout = {};

@@ -134,7 +134,7 @@ void checkAccepted(const ObservedBudget& budget, std::string_view rendered, cons
 }  // namespace
 
 std::string syncServices(const GroupContext& context, const ObservedGroup& group,
-                         ResultBuilder& result) {
+                         const PinnedServices& pinned, ResultBuilder& result) {
   std::vector<Replica> members;
   for (const ShardView& shard : group.shards) {
     for (const Member& member : shard.members) {
@@ -145,6 +145,7 @@ std::string syncServices(const GroupContext& context, const ObservedGroup& group
   std::set<std::string> wanted;
   for (const RenderedObject& service : renderServices(context.group, context.names, members)) {
     wanted.insert(service.name);
+    if (pinned.contains(service.name)) continue;
     const Answer answer = syncService(context, service);
     if (answer.code != base::Code::kAlreadyExists) {
       if (!answer.ok()) result.fail(answer, "writing Service " + service.name);

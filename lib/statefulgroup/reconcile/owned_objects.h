@@ -6,14 +6,15 @@
 
 #include "statefulgroup/plan/group_plan.h"
 #include "statefulgroup/reconcile/group_context.h"
+#include "statefulgroup/reconcile/pinned_services.h"
 #include "statefulgroup/reconcile/result_builder.h"
 
 namespace stowage::statefulgroup {
 
 // Returns a message if another owner has the name of a headless Service, because members may then
-// not find each other.
+// not find each other. It does not change pinned Services.
 std::string syncServices(const GroupContext& context, const ObservedGroup& group,
-                         ResultBuilder& result);
+                         const PinnedServices& pinned, ResultBuilder& result);
 
 // Marks the PodDisruptionBudgets that other clients have changed.
 void findBudgetDrift(const GroupContext& context, ObservedGroup& group);

@@ -101,13 +101,16 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
   if (auto end = revisions.sync()) return *end;
 
   ObservedGroup group = viewGroup(context, revisions, result);
-  const GroupPlan plan = planGroup(group);
+  GroupPlan plan = planGroup(group);
+  const PinnedServices pinned = pinServices(context, group, result);
+  for (ShardPlan& shard : plan.shards)
+    std::erase_if(shard.actions, [&](const Action& one) { return waitsForServices(one, pinned); });
 
   if (mode != GroupMode::kPaused)
     syncAgentAnnotations(context, group, revisions.history(), mode != GroupMode::kRunning, result);
   std::string headless_conflict;
   if (mode == GroupMode::kRunning || mode == GroupMode::kHibernated) {
-    headless_conflict = syncServices(context, group, result);
+    headless_conflict = syncServices(context, group, pinned, result);
     syncBudgets(context, group, result);
     ClaimOwnership(context, result).sync();
   } else if (mode == GroupMode::kPaused && !hasFinalizer(context.group)) {

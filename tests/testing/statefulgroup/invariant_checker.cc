@@ -112,6 +112,12 @@ bool knowsNewestTermAlone(const std::string& pod, const SimulatedCluster& cluste
          });
 }
 
+// Returns the ordinal that the Service of the shard's leader selects instead of the role, if any.
+std::string pinnedOrdinal(const SimulatedCluster::Objects& objects, const std::string& service) {
+  const auto found = objects.find({Resource::kServices, service});
+  return found == objects.end() ? "" : textAt(found->second, "/spec/selector/stowage.dev~1ordinal");
+}
+
 }  // namespace
 
 void InvariantChecker::judge(const std::string& verb, const SimulatedCluster::Key& object,
@@ -137,7 +143,10 @@ void InvariantChecker::judge(const std::string& verb, const SimulatedCluster::Ke
   // Even in a paused group, the operator updates the claims' owner references to match whenDeleted.
   const bool owners = object.first == Resource::kClaims && verb == "patch" &&
                       body["metadata"].contains("ownerReferences");
-  if (!is("/spec/managementPolicy", "Managed") && verb != "replace" && !owners &&
+  const bool unpins = object.first == Resource::kServices && verb == "patch" &&
+                      !pinnedOrdinal(before.objects(), object.second).empty() &&
+                      !textAt(body, "/spec/selector/stowage.dev~1role").empty();
+  if (!is("/spec/managementPolicy", "Managed") && verb != "replace" && !owners && !unpins &&
       !isTerminatingObject(*group))
     violated("I10 " + verb + " " + object.second + " while paused");
   if (object.first == Resource::kPods) judgePod(verb, object.second, body, before, *group);
@@ -148,6 +157,11 @@ void InvariantChecker::judge(const std::string& verb, const SimulatedCluster::Ke
 
 void InvariantChecker::judgePod(const std::string& verb, const std::string& pod, const Json& body,
                                 const SimulatedCluster& before, const Json& group) {
+  const auto [shard, ordinal] = placeOf(pod);
+  const std::string pinned = pinnedOrdinal(before.objects(), group_ + "-" + shard + "-leader");
+  if ((verb == "evict" && !pinned.empty()) ||
+      (verb == "create" && pinned == std::to_string(ordinal)))
+    violated("I18 " + verb + " " + pod + " while the leader's Service selects ordinal " + pinned);
   if (verb == "create") return judgeCreation(body, before);
   if (verb == "patch") judgeLabel(pod, body, before);
   // A patch that changes the image is checked like a deletion, because it restarts the container

@@ -203,6 +203,7 @@ Answer SimulatedCluster::patch(const ObjectName& object, std::string_view subres
     if (!why.empty()) return refusal(Code::kInvalidArgument, "Invalid", why);
   }
   if (object.resource == Resource::kRevisions && no_revisions) return *no_revisions;
+  if (object.resource == Resource::kServices && no_services) return *no_services;
   if (object.resource == Resource::kClaims && changes.contains("spec") &&
       (!claims_are_fixed.empty() || object.name == fixed_claim))
     return refusal(Code::kForbidden, "Forbidden", claims_are_fixed);

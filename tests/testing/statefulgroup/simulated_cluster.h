@@ -125,6 +125,8 @@ class SimulatedCluster final : public statefulgroup::ObjectApi {
   // If set, these are the responses to creating a claim and to patching a revision.
   std::optional<statefulgroup::Answer> no_claims;
   std::optional<statefulgroup::Answer> no_revisions;
+  // If set, this is the response to patching a Service.
+  std::optional<statefulgroup::Answer> no_services;
   // The response to every get and list request for these resources.
   std::map<statefulgroup::Resource, statefulgroup::Answer> no_reads;
   // Changes pods and budgets that are written, as a mutating webhook does.

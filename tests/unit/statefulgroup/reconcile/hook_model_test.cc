@@ -65,6 +65,10 @@ TEST_F(HookModel, MembersLeave) {
   explore({two_by_two_, one_replica_}, {kRevert, kLostAnswer, kFailingHooks}, 1);
 }
 
+TEST_F(HookModel, ALeaveEndsAlthoughItsMemberBecomesUnreadyOrTheOperatorRestarts) {
+  explore({one_shard_, one_replica_}, {kRestart, kUnreadyPod, kSlowHooks}, 2);
+}
+
 // Without a health gate, `leave` can follow a revert while `join` is still running.
 TEST_F(HookModel, MembersJoin) {
   explore({{{"replicas", 1}, {"agent", {{"preDisruption", nullptr}}}}, {{"replicas", 2}}},
@@ -75,6 +79,13 @@ TEST_F(HookModel, MembersAreUpdated) {
   Json update = withImage("example.test/db:2");
   update["updateStrategy"]["rollingUpdate"]["maxUnavailableShards"] = 2;
   explore({two_by_two_, update}, {kRestart}, 1);
+}
+
+TEST_F(HookModel, TheServiceOfTheLeaderFollowsAnUpdate) {
+  const Json services = {{"ports", {{{"name", "db"}, {"port", 5432}}}},
+                         {"client", {{"policy", "Create"}, {"roles", {"leader"}}}}};
+  explore({{{"shards", 1}, {"services", services}}, withImage("example.test/db:2")},
+          {kCrash, kLostPod}, 1);
 }
 
 }  // namespace
