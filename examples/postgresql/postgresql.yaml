@@ -951,6 +951,18 @@ spec:
           fi
         }
 
+        # The primary lists a standby for a minute after its link has failed, and its shutdown would wait for that standby while
+        # clients cannot write. So each standby must confirm some WAL first. txid_current() writes some in an idle database.
+        require_live_standbys() {
+          positions="SELECT application_name, pid, flush_lsn FROM pg_stat_replication WHERE usename = 'standby' AND state = 'streaming'"
+          before=$(psql -XAtq -U postgres -d postgres -c "$positions" -c "SELECT FROM txid_current()") || return 0
+          for _ in $(seq 25); do
+            silent=$(psql -XAtq -U postgres -d postgres -c "$positions" | grep . | grep -xF "$before") || return 0
+            sleep 0.2
+          done
+          fail "the standby ${silent%%|*} does not answer the primary. Check the network between the members"
+        }
+
         case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
         status=$(curl -fsS "http://$api/patroni")
         case $status in *'"pause": true'*) fail "Patroni is paused. Run patronictl resume" ;; esac
@@ -958,6 +970,7 @@ spec:
         standbys=$(printf %s "$status" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
         [ "$standbys" -ge 2 ] || fail "fewer than two standbys are in sync"
         require_current_voters
+        require_live_standbys
 
         # Patroni chooses unless the user has named a member, because the other standbys then follow the winner sooner.
         request="\"leader\": \"$PATRONI_NAME\""

@@ -189,6 +189,8 @@ class Hooks(unittest.TestCase):
         }
         self.assertRegex(hook("switchover", status, SETTING=f'"{B}","{C}"'), "^0 ")
         self.assertRegex(hook("switchover", status, SETTING=f'"{B}","{C}","lost"'), "^1 .*synchronous standbys")
+        silent = hook("switchover", status, SETTING=f'"{B}","{C}"', PSQL=f"{C}|77|0/3000148")
+        self.assertRegex(silent, f"^1 the standby {C} does not answer")
         status["members"].pop()
         self.assertRegex(hook("switchover", status, SETTING=f'"{B}","{C}"'), "^1 .*synchronous standbys")
 
