@@ -176,7 +176,7 @@ class Drain(PluginTest):
         self.assertLessEqual(len(short.splitlines()), 40)
         self.assertRegex(
             " ".join(short.split()),
-            r"^A drain.* 75 of 100 workloads, or 50 with Stowage\. 25 lose .* 25 block it, or 0",
+            r"^A drain.* 75 of 100 workloads, or 50 with Stowage\. 25 lose .* because of 25 workloads, or 0",
         )
         self.assertNotRegex(short, "kubectl (scale|patch)")
         details = self.text("--drain", "--details", "--html", report, code=1)

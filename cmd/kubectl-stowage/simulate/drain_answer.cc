@@ -10,6 +10,7 @@
 #include <ranges>
 #include <utility>
 
+#include "base/plural.h"
 #include "drains/forecast_text.h"
 #include "shell/command.h"
 
@@ -138,8 +139,9 @@ std::string otherHarmsText(const DrainForecast& forecast) {
   std::string text;
   if (lost > 0) text += fmt::format(" {} lose{} local data.", lost, lost == 1 ? "s" : "");
   if (without > 0)
-    text += fmt::format(" {} block{} it{}.", without, without == 1 ? "s" : "",
-                        with == without ? "" : fmt::format(", or {} with Stowage", with));
+    text +=
+        fmt::format(" The drain cannot finish because of {}{}.", base::counted(without, "workload"),
+                    with == without ? "" : fmt::format(", or {} with Stowage", with));
   return text;
 }
 
