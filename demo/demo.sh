@@ -20,6 +20,7 @@ keep=no
 dir=$(mktemp -d "${TMPDIR:-/tmp}/stowage-demo.XXXXXX")
 stowage_pid=""
 operator_pid=""
+members_pid=""
 
 say() { printf '\n\033[1m==> %s\033[0m\n' "$*"; }
 plain() { [[ -t 1 && -z ${NO_COLOR:-} ]] || say() { printf '\n==> %s\n' "$*"; }; }
@@ -28,7 +29,7 @@ plain
 show_logs() {
   local log
   grep -sE 'plan step dropped|RebalanceFailed' "$dir/stowage.log" | tail -n 20 || true
-  for log in stowage.log operator.log drain.log; do
+  for log in stowage.log operator.log members.log drain.log; do
     if [[ -s $dir/$log ]]; then printf '\nThe end of %s:\n' "$log" && tail -n 8 "$dir/$log"; fi
   done
 }
@@ -38,6 +39,7 @@ cleanup() {
   trap - EXIT INT TERM HUP
   if [[ $code -ne 0 && $code -ne 130 ]]; then show_logs >&2; fi
   [[ -z $operator_pid ]] || stop_child "$operator_pid" stowage-operator || true
+  [[ -z $members_pid ]] || stop_child "$members_pid" members.py || true
   [[ -z $stowage_pid ]] || stop_child "$stowage_pid" stowage-scheduler || true
   "$tools" kubelets-stop "$dir/kubelets" >/dev/null 2>&1 || true
   "$controlplane" stop "$dir/cp" >/dev/null 2>&1 || true
@@ -55,7 +57,7 @@ stowage() { within 180 "$verbs_bin" "$@" --kubeconfig "$dir/cp/admin.kubeconfig"
 
 # Runs a command, and then shows the members of StatefulGroup db until all of them are available and up to date.
 timeline() {
-  within 240 python3 "$root/demo/timeline.py" "$verbs_bin" status db -n shop -o json --kubeconfig "$dir/cp/admin.kubeconfig" -- "$@"
+  within 240 python3 -B "$root/demo/timeline.py" "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig" -- "$@"
 }
 
 # Succeeds if group db is Ready at its current generation. Otherwise it shows the group.
@@ -239,18 +241,22 @@ wait "$draining"
 grep -m 1 -o 'Stowage holds.*' "$dir/drain.log" | sed 's/^/  kubectl drain retried after this answer: /'
 k uncordon "$drained" >/dev/null
 
-say "Now stowage-operator: a StatefulGroup of 2 shards of 3 replicas, placed by Stowage"
+say "Now stowage-operator: a StatefulGroup of 2 shards, each with a leader and two followers (the database is simulated)"
 k apply -f "$root/lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml" >/dev/null
 wait_for 60 "the API server to serve StatefulGroups" k wait --for=condition=Established crd/statefulgroups.stowage.dev --timeout=30s
 operator_identity=$("$controlplane" operator-identity "$dir/cp" 2>/dev/null)
-"$operator_bin" --kubeconfig "$operator_identity" --leader-elect=false --secure-port 0 >"$dir/operator.log" 2>&1 &
+"$operator_bin" --kubeconfig "$operator_identity" --leader-elect=false --secure-port 0 \
+  --hook-service-account stowage-system:stowage-operator >"$dir/operator.log" 2>&1 &
 operator_pid=$!
-k create -f "$root/demo/group.yaml" >/dev/null
+agent_port=$(source "$root/scripts/lib/processes.sh" && free_port)
+python3 -B "$root/demo/members.py" "$agent_port" "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig" >"$dir/members.log" 2>&1 &
+members_pid=$!
+sed "s/port: 7070/port: $agent_port/" "$root/demo/group.yaml" | k create -f - >/dev/null
 wait_for 120 "StatefulGroup shop/db to become Ready" group_is_ready
 stowage status db -n shop
 
-say "Updating its image, one member of a shard at a time, so that each shard keeps its quorum"
-echo '  A number is an available member at that revision, a dot is an unavailable member.'
+say "Updating its image: the followers come first, each must catch up, and the leader hands over before it stops"
+echo '  A number is an available member at that revision, a star marks the leader, and a dot is a member that is down or behind.'
 timeline "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig" patch sfg db -n shop --type=json \
   -p '[{"op":"replace","path":"/spec/template/spec/containers/0/image","value":"example.test/db:2"}]'
 echo
@@ -278,6 +284,7 @@ cat <<TEXT
   curl -sk -H "Authorization: Bearer \$(kubectl create token -n stowage-system metrics-reader)" https://127.0.0.1:$port/metrics
   kubectl stowage status db -n shop --watch               # then, in another terminal: kubectl stowage restart db -n shop
   kubectl get events -n shop --field-selector involvedObject.kind=StatefulGroup   # what the operator did, and why
+  kubectl stowage switchover db --shard 0 -n shop         # move a leader
   kubectl stowage replace db-0-1 -n shop                  # a new pod for one member
   kubectl explain statefulgroup.spec                      # every field; docs/guides/statefulgroup.md is the guide
   less $dir/stowage.log $dir/operator.log
