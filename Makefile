@@ -81,7 +81,8 @@ fmt: ## format the C++, Python and Go sources in place
 test-all: unit it ## run every unit and integration test, on the pinned Kubernetes version
 
 test-rest: build controlplane ## after make test on the same K8S: run the other integration tests, except those that match EXCEPT=regex
-	@$(call integration,-L integration -LE main $(if $(EXCEPT),-E '$(EXCEPT)'))
+	@$(MAKE) --no-print-directory check-deps PACKAGES="iproute2 nftables python3-venv"
+	$(call integration,-L integration -LE main $(if $(EXCEPT),-E '$(EXCEPT)'))
 	tests/chart/rights_test.py $(BUILD)/audit
 
 unit: check-dev-deps ## run unit tests

@@ -53,6 +53,8 @@ cleanup() {
 trap cleanup EXIT
 trap 'exit 130' INT TERM HUP
 
+unused_port() (source "$root/scripts/lib/processes.sh" && free_port)
+
 stowage() { within 180 "$verbs_bin" "$@" --kubeconfig "$dir/cp/admin.kubeconfig"; }
 
 # Runs a command, and then shows the members of StatefulGroup db until all of them are available and up to date.
@@ -92,7 +94,7 @@ configure() {
 # start_stowage [FLAG...]: starts or restarts the scheduler.
 start_stowage() {
   if [[ -n $stowage_pid ]]; then stop_child "$stowage_pid" stowage-scheduler; fi
-  "$bin" --kubeconfig "$identity" --config "$dir/scheduler.yaml" --secure-port "$port" --bind-address 127.0.0.1 \
+  "$bin" --kubeconfig "$identity" --config "$dir/scheduler.yaml" --secure-port "$secure_port" --bind-address 127.0.0.1 \
     --leader-elect-resource-namespace kube-system "$@" >>"$dir/stowage.log" 2>&1 &
   stowage_pid=$!
 }
@@ -109,7 +111,7 @@ webhook_works() {
 # Restarts the scheduler with the eviction webhook, and registers the webhook with the API server.
 start_webhook() {
   local webhook_port
-  webhook_port=$(source "$root/scripts/lib/processes.sh" && free_port)
+  webhook_port=$(unused_port)
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=stowage-webhook \
     -addext subjectAltName=IP:127.0.0.1 -keyout "$dir/tls.key" -out "$dir/tls.crt" 2>>"$dir/stowage.log"
   configure 'startFirst: {enabled: true}'
@@ -178,7 +180,7 @@ k create serviceaccount metrics-reader -n stowage-system >/dev/null
 k create clusterrole metrics-reader --verb=get --non-resource-url=/metrics,/configz >/dev/null
 k create clusterrolebinding metrics-reader --clusterrole=metrics-reader \
   --serviceaccount=stowage-system:metrics-reader >/dev/null
-port=$(source "$root/scripts/lib/processes.sh" && free_port)
+secure_port=$(unused_port)
 configure
 start_stowage
 python3 "$root/demo/workload.py" pods --scheduler stowage-scheduler >"$dir/stowage.json"
@@ -248,7 +250,7 @@ operator_identity=$("$controlplane" operator-identity "$dir/cp" 2>/dev/null)
 "$operator_bin" --kubeconfig "$operator_identity" --leader-elect=false --secure-port 0 \
   --hook-service-account stowage-system:stowage-operator >"$dir/operator.log" 2>&1 &
 operator_pid=$!
-agent_port=$(source "$root/scripts/lib/processes.sh" && free_port)
+agent_port=$(unused_port)
 python3 -B "$root/demo/members.py" "$agent_port" "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig" >"$dir/members.log" 2>&1 &
 members_pid=$!
 sed "s/port: 7070/port: $agent_port/" "$root/demo/group.yaml" | k create -f - >/dev/null
@@ -280,8 +282,8 @@ cat <<TEXT
   kubectl get lease -n kube-system stowage-scheduler      # which replica leads
   kubectl run big --image=pause --overrides='{"spec":{"schedulerName":"stowage-scheduler","containers":[{"name":"c","image":"pause","resources":{"requests":{"cpu":"64"}}}]}}'
   kubectl describe pod big                                # FailedScheduling has the reasons
-  curl -sk https://127.0.0.1:$port/readyz?verbose         # named checks of the scheduler
-  curl -sk -H "Authorization: Bearer \$(kubectl create token -n stowage-system metrics-reader)" https://127.0.0.1:$port/metrics
+  curl -sk https://127.0.0.1:$secure_port/readyz?verbose         # named checks of the scheduler
+  curl -sk -H "Authorization: Bearer \$(kubectl create token -n stowage-system metrics-reader)" https://127.0.0.1:$secure_port/metrics
   kubectl stowage status db -n shop --watch               # then, in another terminal: kubectl stowage restart db -n shop
   kubectl get events -n shop --field-selector involvedObject.kind=StatefulGroup   # what the operator did, and why
   kubectl stowage switchover db --shard 0 -n shop         # move a leader

@@ -1,6 +1,7 @@
 # The benchmark targets. The Makefile includes this file.
 .PHONY: bench bench-packing bench-packing-live bench-device-packing bench-device-packing-live bench-cluster bench-waiting \
-  bench-gangs bench-devices bench-operator bench-simulate bench-right-size bench-plans bench-single-replicas bench-rebalancing bench-autoscalers
+  bench-gangs bench-devices bench-operator bench-simulate bench-right-size bench-plans bench-single-replicas bench-rebalancing bench-autoscalers \
+  bench-databases
 
 ##@ Benchmarks
 
@@ -95,3 +96,10 @@ bench-autoscalers: check-deps check-go ## play a day beside the real Karpenter, 
 	$(NINJA) -C build/release stowage-scheduler
 	bench/autoscalers/run.py --seeds $(or $(SEEDS),3) --parallel $(or $(PARALLEL),5) $(if $(OUT),--out $(OUT)) \
 	  $(if $(DATA),--data $(DATA)) $(if $(TRACE),--trace $(TRACE))
+
+bench-databases: check-dev-deps controlplane ## compare StatefulGroups with StatefulSets in updates and drains; resumes from OUT=file: RUNS SYSTEMS SITUATIONS SIDES
+	@$(MAKE) --no-print-directory check-deps PACKAGES="iproute2 nftables $(if $(filter zookeeper,$(or $(SYSTEMS),zookeeper)),zookeeper)"
+	cmake --preset dev >/dev/null
+	$(NINJA) -C $(BUILD) stowage-scheduler stowage-operator stowage-agent stowage-etcd-agent
+	bench/databases/run.py --build $(BUILD) --runs $(or $(RUNS),1) $(if $(OUT),--out $(OUT)) $(if $(SYSTEMS),--systems $(SYSTEMS)) \
+	  $(if $(SITUATIONS),--situations $(SITUATIONS)) $(if $(SIDES),--sides $(SIDES))

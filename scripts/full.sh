@@ -132,7 +132,7 @@ restores() {
   for pair in 'etcd zookeeper' 'valkey postgresql'; do
     step "restores $pair" env STOWAGE_RECIPES="$pair" tests/integration/recipes/restore_test.py "$BUILD"
   done
-  for test in update switchover; do
+  for test in update switchover cut_off; do
     step "restores-$test" env STOWAGE_RECIPES="$SYSTEMS" "tests/integration/recipes/${test}_test.py" "$BUILD"
   done
   for test in etcd valkey postgresql zookeeper; do
@@ -209,7 +209,7 @@ part() {
       # One after another: together they keep two cores busy, and the pauses would measure that.
       for system in $SYSTEMS; do
         step "$1-$system" env STOWAGE_RECIPES="$system" STOWAGE_RECIPES_RESTARTS=20 STOWAGE_RECIPES_DRAINS=5 \
-          STOWAGE_RECIPES_COMPARE=1 STOWAGE_RECIPES_SEED="$RANDOM" tests/integration/recipes/recipes_test.py "$BUILD"
+          STOWAGE_RECIPES_SEED="$RANDOM" tests/integration/recipes/recipes_test.py "$BUILD"
       done
       step "$1-spreading" tests/integration/operator/spreading_test.py "$BUILD"
       step "$1-karpenter" tests/integration/operator/karpenter_test.py "$BUILD"

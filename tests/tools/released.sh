@@ -5,14 +5,14 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/common.sh
 source scripts/lib/common.sh
 
-readonly RELEASE=79d3c06eb4eb1fb8c288f70eca9bf2f3e6599f10
+readonly RELEASE=${2:-79d3c06eb4eb1fb8c288f70eca9bf2f3e6599f10}
 
 usage() {
   cat <<'HELP'
-usage: released.sh checkout|operator|image
+usage: released.sh checkout|operator|image [COMMIT]
 
 Prints the folder of a checkout of the last release, in STOWAGE_CACHE (default ~/.cache/stowage). The release is compiled
-only once, with its own preset dev, because an optimised build takes several times as long.
+only once, with its own preset dev, because an optimised build takes several times as long. COMMIT names an older release.
 
   checkout   builds nothing
   operator   builds the operator and both agents into build/dev

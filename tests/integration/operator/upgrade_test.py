@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Changes the operator and its CRD between the last release and BUILD, in the middle of updates.
+"""Changes the operator and its CRD between a release and BUILD, in the middle of updates.
 
 No member may restart because of that, every update must end, and the revisions must keep their names.
 
 tests/integration/operator/upgrade_test.py BUILD
 
-  STOWAGE_RELEASED  a checkout of the release, built into build/dev (default: tests/tools/released.sh provides it)
+  STOWAGE_RELEASED  a checkout of the last release, built into build/dev (default: tests/tools/released.sh provides it)
 """
 
 import json
@@ -27,6 +27,7 @@ GROUPS = "/apis/stowage.dev/v1alpha1/namespaces/default/statefulgroups"
 PODS = "/api/v1/namespaces/default/pods"
 STAYS_UNREADY = "example.test/restart"
 PATIENCE = 180
+VERSION_0_5 = "7f26a354adba3538d580b7f5276d955182052eb6"
 
 # Only "tuned" gets a stored policy, because the API server applies no defaults below an absent field.
 SPECS = {
@@ -44,9 +45,6 @@ def template(version: int) -> dict:
 
 class Upgrade(unittest.TestCase):
     def setUp(self) -> None:
-        self.release = pathlib.Path(
-            os.environ.get("STOWAGE_RELEASED") or run(ROOT / "tests/tools/released.sh", "operator")
-        )
         self.cluster = self.enterContext(ControlPlane())
         self.api = self.cluster.api
         self.cluster.start_controllers("disruption", "serviceaccount")
@@ -122,9 +120,46 @@ class Upgrade(unittest.TestCase):
     def budget_of_five(self) -> int:
         return int(self.cluster.kubectl("get", "pdb", "five-0", "-o", "jsonpath={.spec.minAvailable}"))
 
-    def test_upgrade_and_rollback(self) -> None:
-        released = self.release / "build/dev"
-        self.apply_crd(self.release, "InPlaceIfPossible")
+    def test_the_last_release(self) -> None:
+        release = pathlib.Path(os.environ.get("STOWAGE_RELEASED") or run(ROOT / "tests/tools/released.sh", "operator"))
+        self.apply_crd(release, "Recreate")
+        self.run_operator(release / "build/dev")
+        for name, spec in SPECS.items():
+            self.api.must("POST", GROUPS, self.manifest(name, spec))
+        self.await_groups()
+
+        # The upgrade, and then the rollback, comes while the first new pod of each group cannot start.
+        for version, checkout, build in ((2, ROOT, BUILD), (3, release, release / "build/dev")):
+            self.cluster.kubectl("annotate", "node", "node", "example.test/no-pull=")
+            self.change({"template": template(version)})
+            self.await_update("a pending pod", lambda pod: pod["status"]["phase"] == "Pending")
+            pending = {
+                name: (pod["metadata"]["uid"], 0)
+                for name, pod in self.pods().items()
+                if pod["status"]["phase"] == "Pending"
+            }
+            revisions = self.revisions()
+            self.run_operator(build)
+            self.apply_crd(checkout, "Recreate")
+            self.change({"revisionHistoryLimit": 10 + version})
+            self.await_groups("False")
+            self.cluster.kubectl("annotate", "node", "node", "example.test/no-pull-")
+            self.await_groups()
+            self.assertEqual({name: self.runs()[name] for name in pending}, pending)
+            self.assertEqual(self.revisions(), revisions)
+
+        # Groups at rest notice neither change.
+        runs = self.runs()
+        for limit, build in ((7, BUILD), (6, release / "build/dev")):
+            self.run_operator(build)
+            self.change({"revisionHistoryLimit": limit})
+            self.await_groups()
+            self.assertEqual((self.runs(), self.revisions()), (runs, revisions))
+
+    def test_version_0_5_which_updates_in_place_by_default(self) -> None:
+        release = pathlib.Path(run(ROOT / "tests/tools/released.sh", "operator", VERSION_0_5))
+        released = release / "build/dev"
+        self.apply_crd(release, "InPlaceIfPossible")
         self.run_operator(released)
         for name, spec in SPECS.items():
             self.api.must("POST", GROUPS, self.manifest(name, spec))
@@ -168,7 +203,7 @@ class Upgrade(unittest.TestCase):
         self.run_operator(released)
         self.change({"revisionHistoryLimit": 8})
         self.await_groups("False")
-        self.apply_crd(self.release, "InPlaceIfPossible")
+        self.apply_crd(release, "InPlaceIfPossible")
         self.cluster.kubectl("annotate", "node", "node", "example.test/no-pull-")
         self.hold_restarts(False)
         self.await_groups()

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Upgrades the operator from the last release to BUILD while each kind of hook runs, and does the same for the rollback.
 
-Every operation must end, and no hook that changes the shard may run twice. The agents are real, and come from the
+Every operation must end, and no hook that changes the shard may run twice. Each leader's Service must select by role
+again. The agents are real, and come from the
 operator that created the group. Their commands write to a log, and wait for a file.
 
 tests/integration/recipes/long_hooks_test.py BUILD
@@ -63,6 +64,7 @@ class HeldGroup:
             "consensus": {"type": "PrimaryReplica"},
             "shardScaleInPolicy": "Allow",
             "agent": hooks | {"role": {"command": ["sh", "-ec", ROLE]}},
+            "services": {"ports": [{"name": "db", "port": 5432}], "client": {"policy": "Create", "roles": ["leader"]}},
             "template": {"spec": pod},
         }
         kind = {"apiVersion": "stowage.dev/v1alpha1", "kind": "StatefulGroup"}
@@ -75,6 +77,14 @@ class HeldGroup:
         (self.folder / "log").write_text("")
         (self.folder / f"hold-{self.hook}").touch()
         self.patch({"spec": EDITS[self.hook][1]})
+
+    def pin_service(self) -> None:
+        """An operator leaves this selector behind if it stops just after the leader has stepped down."""
+        patch = {"spec": {"selector": {"stowage.dev/role": None, "stowage.dev/ordinal": "0"}}}
+        self.cluster.kubectl("patch", "service", f"{self.name}-0-leader", "--type=merge", "-p", json.dumps(patch))
+
+    def selector(self) -> dict[str, str]:
+        return self.cluster.get(f"/api/v1/namespaces/default/services/{self.name}-0-leader")["spec"]["selector"]
 
     def release(self) -> None:
         (self.folder / f"hold-{self.hook}").unlink()
@@ -112,6 +122,7 @@ class LongHooks(unittest.TestCase):
         )
         for group in early + late:
             group.await_status(ready=True)
+        selectors = {group: group.selector() for group in early + late}
         for group in early + late:
             group.begin()
         for group in early + late:
@@ -120,6 +131,8 @@ class LongHooks(unittest.TestCase):
         for group in early:
             group.release()
             group.await_hook("end")
+            if group.hook == "switchover":
+                group.pin_service()
         for group in late:
             group.patch({"status": {"observedGeneration": None}}, "--subresource=status")
         cluster.start_operator(*second)
@@ -131,6 +144,7 @@ class LongHooks(unittest.TestCase):
             group.await_hook("end")
             starts = [(hook, pod) for event, hook, pod in group.log() if event == "start" and hook not in CHECKS]
             self.assertEqual([run for run, count in collections.Counter(starts).items() if count > 1], [], group.name)
+            self.assertEqual(group.selector(), selectors[group])
 
     def test_upgrade(self) -> None:
         self.change_operator((RELEASED_IMAGE, self.released), (IMAGE, BUILD))

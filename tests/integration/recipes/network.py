@@ -85,6 +85,11 @@ def cut(*sides: list[dict]) -> contextlib.AbstractContextManager[None]:
     return dropping("forward", *(f"ip saddr {subnets(one)} ip daddr {subnets(other)}" for one, other in pairs))
 
 
+def cut_off(pods: list[dict]) -> contextlib.AbstractContextManager[None]:
+    """Like cut(), between the nodes of these pods and all other nodes."""
+    return dropping("forward", f"ip saddr {subnets(pods)}", f"ip daddr {subnets(pods)}")
+
+
 def cut_from_control_plane(pods: list[dict], api_port: int) -> contextlib.AbstractContextManager[None]:
     source = f"ip saddr {subnets(pods)}"
     return dropping("input", f"{source} tcp dport {api_port}", f"{source} tcp sport {AGENT_PORT}")

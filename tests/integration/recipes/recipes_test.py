@@ -7,7 +7,6 @@ tests/integration/recipes/recipes_test.py BUILD [unittest's arguments]
   STOWAGE_RECIPES           systems, of etcd valkey postgresql zookeeper (default: the first three)
   STOWAGE_RECIPES_RESTARTS  rolling restarts (default 1; 20 in `make full`)
   STOWAGE_RECIPES_DRAINS    rounds in which every node is drained (default 1; 5 in `make full`)
-  STOWAGE_RECIPES_COMPARE   1: also restart and drain a StatefulSet of each system. Its losses are only printed
   STOWAGE_RECIPES_SEED      of the times at which the operator is killed (default 1)
   STOWAGE_RECIPES_FORMER    a folder like examples/: groups start with its recipes, and are updated (default: former/)
   STOWAGE_RECIPES_IPV6      a prefix such as fd00:: whose addresses are local: pods get those
@@ -33,59 +32,39 @@ from typing import Any
 sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
 import manifests
 from clients import CLIENTS
-from workloads import (
-    SYSTEMS,
-    Group,
-    StatefulSet,
-    Workload,
-    create_all,
-    open_cluster,
-    side_by_side,
-)
-from writer import Writer
+from workloads import SYSTEMS, Group, create_all, open_cluster, side_by_side
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
 RESTARTS = int(os.environ.get("STOWAGE_RECIPES_RESTARTS") or 1)
 DRAINS = int(os.environ.get("STOWAGE_RECIPES_DRAINS") or 1)
-COMPARE = os.environ.get("STOWAGE_RECIPES_COMPARE") == "1"
 SEED = int(os.environ.get("STOWAGE_RECIPES_SEED") or 1)
 
 
-def measure(workload: Workload, situation: str, rounds: int, action: Callable[[Any], None]) -> None:
-    writers = {"": workload.writer}
-    if COMPARE and workload.selector:
-        writers[" (all pods)"] = Writer(workload.client, lambda: workload.cluster.endpoints(workload.namespace))
-    pauses: dict[str, list[float]] = {route: [] for route in writers}
-    before = {route: len(writer.acknowledged) for route, writer in writers.items()}
-    failed = {route: writer.failed for route, writer in writers.items()}
-    leaders = workload.cluster.leaders.setdefault((workload.namespace, workload.name), [])
+def measure(group: Group, situation: str, rounds: int, action: Callable[[Any], None]) -> None:
+    writer, pauses = group.writer, []
+    before, failed = len(writer.acknowledged), writer.failed
+    leaders = group.cluster.leaders.setdefault((group.namespace, group.name), [])
     began, leaders_before = time.monotonic(), len(leaders)
-    with contextlib.ExitStack() as stack:
-        for writer in writers.values():
-            stack.enter_context(writer.writing())
+    with writer.writing():
         for number in range(1, rounds + 1):
-            action(workload)
-            for route, writer in writers.items():
-                pause = writer.longest_pause()
-                pauses[route].append(pause.seconds)
-                print(
-                    f"  {workload.namespace}{route}, {situation} {number}: longest pause {pause.seconds:.2f} s, "
-                    f"until {time.strftime('%T', time.localtime(pause.end))} {pause.errors[:3] + pause.errors[3:][-2:]}",
-                    flush=True,
-                )
-    seconds = (time.monotonic() - began) / rounds
-    moves = f"; the leader moved {len(leaders) - leaders_before} times" if isinstance(workload, Group) else ""
-    for route, writer in writers.items():
-        lost = writer.lost()
-        print(
-            f"{workload.system} as {workload.kind}{route}, {rounds} x {situation} of {seconds:.0f} s: {len(lost)} of "
-            f"{len(writer.acknowledged) - before[route]} acknowledged writes lost; "
-            f"{writer.failed - failed[route]} writes failed; longest pause {max(pauses[route]):.2f} s, "
-            f"in the median round {statistics.median(pauses[route]):.2f} s{moves}",
-            flush=True,
-        )
-        if lost and isinstance(workload, Group):
-            raise AssertionError(f"{workload.system} lost {len(lost)} acknowledged writes: {lost[:20]}")
+            action(group)
+            pause = writer.longest_pause()
+            pauses.append(pause.seconds)
+            print(
+                f"  {group.namespace}, {situation} {number}: longest pause {pause.seconds:.2f} s, "
+                f"until {time.strftime('%T', time.localtime(pause.end))} {pause.errors[:3] + pause.errors[3:][-2:]}",
+                flush=True,
+            )
+    seconds, lost = (time.monotonic() - began) / rounds, writer.lost()
+    print(
+        f"{group.system}, {rounds} x {situation} of {seconds:.0f} s: {len(lost)} of "
+        f"{len(writer.acknowledged) - before} acknowledged writes lost; "
+        f"{writer.failed - failed} writes failed; longest pause {max(pauses):.2f} s, in the median round "
+        f"{statistics.median(pauses):.2f} s; the leader moved {len(leaders) - leaders_before} times",
+        flush=True,
+    )
+    if lost:
+        raise AssertionError(f"{group.system} lost {len(lost)} acknowledged writes: {lost[:20]}")
 
 
 def take_present_recipe(group: Group) -> None:
@@ -118,19 +97,18 @@ class Recipes(unittest.TestCase):
         cls.addClassCleanup(stack.close)
         cls.cluster = open_cluster(stack, BUILD)
         cls.groups = [Group(cls.cluster, system) for system in SYSTEMS]
-        cls.all = cls.groups + [StatefulSet(cls.cluster, system) for system in SYSTEMS if COMPARE]
         former = [group for group in cls.groups if (manifests.FORMER / group.system).is_dir()]
         for group in former:
             group.recipes = manifests.FORMER
-        create_all(cls.all)
+        create_all(cls.groups)
         if former:
             side_by_side(former, lambda group: measure(group, "update from the former recipe", 1, take_present_recipe))
 
     def test_rolling_restarts(self) -> None:
-        side_by_side(self.all, lambda workload: measure(workload, "restart", RESTARTS, Workload.restart))
+        side_by_side(self.groups, lambda group: measure(group, "restart", RESTARTS, Group.restart))
 
     def test_drains(self) -> None:
-        side_by_side(self.all, lambda workload: measure(workload, "drain of all nodes", DRAINS, Workload.drain_all))
+        side_by_side(self.groups, lambda group: measure(group, "drain of all nodes", DRAINS, Group.drain_all))
 
     def test_a_new_password_replaces_the_old_one(self) -> None:
         def check(group: Group) -> None:

@@ -4,10 +4,13 @@ import base64
 import concurrent.futures
 import contextlib
 import functools
+import http.client
 import json
 import os
 import pathlib
+import socket
 import tempfile
+import threading
 import time
 import traceback
 from collections.abc import Callable, Iterator, Sequence
@@ -16,7 +19,7 @@ from typing import Any
 import databases
 import manifests
 import network
-from api_server import CONTROLPLANE, run, wait_for
+from api_server import CONTROLPLANE, Api, run, wait_for
 from clients import CLIENTS, PASSWORD
 from cluster import Cluster, Object, is_ready, standin
 from writer import Writer
@@ -178,6 +181,30 @@ class Group(Workload):
         self.cluster.exclusive[self.namespace, self.name] = service["spec"]["selector"]
         self.cluster.check_leaders(self.namespace)
 
+    @contextlib.contextmanager
+    def leader_selectors(self) -> Iterator[list[dict[str, str]]]:
+        """Yields every selector that the leader's Service has meanwhile, in order."""
+        path, name = f"/api/v1/namespaces/{self.namespace}/services", f"{self.name}-0-{self.leader_role}"
+        service = self.cluster.get(f"{path}/{name}")
+        selectors, line = [service["spec"]["selector"]], Api(self.cluster.plane).line
+        line.timeout, version = None, service["metadata"]["resourceVersion"]
+        line.request("GET", f"{path}?watch=true&fieldSelector=metadata.name={name}&resourceVersion={version}")
+        events = line.getresponse()
+
+        def watch() -> None:
+            with contextlib.suppress(OSError, http.client.HTTPException):  # The connection is shut down at the end.
+                for event in events:
+                    selectors.append(json.loads(event)["object"]["spec"]["selector"])
+
+        thread = threading.Thread(target=watch, daemon=True)
+        thread.start()
+        try:
+            yield selectors
+        finally:
+            line.sock.shutdown(socket.SHUT_RDWR)
+            thread.join()
+            line.close()
+
     def conditions(self) -> dict[str, Object]:
         return {one["type"]: one for one in self.read().get("status", {}).get("conditions", [])}
 
@@ -232,6 +259,14 @@ class StatefulSet(Workload):
 
     def request_restart(self) -> None:
         self.kubectl("rollout restart")
+
+    def order_pods(self) -> None:
+        """Changes to OrderedReady, with which a quorum could not start. The field is immutable, but the pods stay."""
+        self.kubectl("delete", "--cascade=orphan")
+        stateful_set = self.manifest()[-1]
+        stateful_set["spec"]["podManagementPolicy"] = "OrderedReady"
+        self.cluster.apply(self.namespace, [stateful_set])
+        self.await_rest()
 
 
 @contextlib.contextmanager
