@@ -50,8 +50,11 @@ std::optional<int> ordinalToSelect(const GroupContext& context, const ShardView&
   if (since == stepped_down.end()) return std::nullopt;
   const base::Duration left = since->second + kWaitForSuccessor - context.now;
   const bool is_in_time = left > base::Duration::zero() && left <= kWaitForSuccessor;
-  if (const Member* successor = successorOf(shard, *former, spec);
-      successor != nullptr && successor->agent.role.role == role) {
+  // This member gets the label. Unlike an eviction, that does not wait for a higher term.
+  const auto successor = std::ranges::find_if(shard.members, [&](const Member& member) {
+    return member.agent.role.role == role && !member.agent.deposed && hasUndeletedPod(member);
+  });
+  if (successor != shard.members.end()) {
     const bool needs_pin = labelledRole(*successor) != role && (is_in_time || is_pinned);
     return needs_pin ? std::optional(successor->replica.ordinal) : std::nullopt;
   }

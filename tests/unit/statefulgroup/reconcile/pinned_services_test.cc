@@ -90,6 +90,16 @@ TEST_F(PinnedService, GoesInOneStepIfTheSuccessorReportsFirstInADrain) {
   EXPECT_TRUE(selectsByRole());
 }
 
+// Valkey's new primary learns its term up to a second after its role.
+TEST_F(PinnedService, FollowsTheLabelToASuccessorThatDoesNotKnowItsTermYet) {
+  stepDownForUpdate();
+  cluster.reportRole("db-0-1", "leader", 1);
+  pass();
+  EXPECT_THAT(endpoints(), ElementsAre("db-0-0", "db-0-1"));
+  settle();
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+}
+
 TEST_F(PinnedService, IsEmptyWhileASlowSuccessorIsAwaited) {
   stepDownForUpdate();
   EXPECT_EQ(pass().requeue_after, std::chrono::milliseconds(500));
