@@ -11,6 +11,7 @@ import contextlib
 import itertools
 import os
 import pathlib
+import signal
 import sys
 import time
 import traceback
@@ -158,6 +159,7 @@ def run_all(waiting: list[Case], build: pathlib.Path, out: pathlib.Path) -> None
 
 def main() -> None:
     given = parse_arguments()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))  # This also stops the cluster.
     cases = [
         Case(system, situation, side, run)
         for run in range(1, given.runs + 1)

@@ -18,6 +18,9 @@ constexpr base::Duration kSwitchoverRemembered = std::chrono::seconds(10);
 // The operator counts a call of more than a second as slow.
 constexpr base::Duration kMaxWaitForRole = std::chrono::milliseconds(400);
 constexpr base::Duration kBetweenRoles = std::chrono::milliseconds(10);
+// A role hook competes for the CPU with the database's own switchover, so it runs at most a quarter
+// of the time.
+constexpr int kPausePerRole = 3;
 
 // A sidecar is small, and only the operator has something to ask.
 serving::ServingOptions optionsOf(const ListenOptions& listen) {
@@ -129,8 +132,9 @@ base::Result<hooks::Role> HookServer::awaitOtherRole() {
   for (;;) {
     const base::SteadyTime begin = clock_.now();
     auto role = askRole();
-    const base::Duration pause = std::max(clock_.now() - begin, kBetweenRoles);
-    if (!role || role->role != before || clock_.now() + 2 * pause >= deadline) return role;
+    const base::Duration took = clock_.now() - begin;
+    const base::Duration pause = std::max(kPausePerRole * took, kBetweenRoles);
+    if (!role || role->role != before || clock_.now() + pause + took >= deadline) return role;
     clock_.sleepFor(pause, {});
   }
 }

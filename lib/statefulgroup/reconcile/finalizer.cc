@@ -56,7 +56,7 @@ std::optional<ReconcileResult> syncFinalizer(const GroupContext& context) {
   return ReconcileResult{ReconcileResult::Kind::kRequeueAfter, kRequeueSoon, {}};
 }
 
-std::optional<ReconcileResult> finalizeGroup(const GroupContext& context, bool claims_synced,
+std::optional<ReconcileResult> finalizeGroup(const GroupContext& context, bool may_release,
                                              ResultBuilder& result) {
   if (!hasFinalizer(context.group)) return ReconcileResult{};
   // kubectl delete --cascade=orphan: the pods stay, without an owner.
@@ -67,7 +67,7 @@ std::optional<ReconcileResult> finalizeGroup(const GroupContext& context, bool c
     return isOwnedBy(pod->meta, context.group) && context.names.replicaOf(pod->meta.name.view());
   });
   if (pods_left && !orphaning) return std::nullopt;
-  if (!claims_synced) return result.requeueSoon();
+  if (!may_release) return result.requeueSoon();
   std::vector<Symbol> others = context.group.meta.finalizers;
   std::erase(others, Symbol(kFinalizer));
   if (auto end = writeFinalizers(context, others, "releasing the group")) return end;

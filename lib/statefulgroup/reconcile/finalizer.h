@@ -13,11 +13,10 @@ namespace stowage::statefulgroup {
 // Adds or removes the finalizer as spec.terminationOrder asks for.
 std::optional<controlloop::ReconcileResult> syncFinalizer(const GroupContext& context);
 
-// The group is being deleted: removes the finalizer once no pod is left. `claims_synced`: all
-// claims have the owner references that decide whether they are deleted with the group.
+// The group is being deleted: removes the finalizer once no pod is left. `may_release` says that
+// no Service is pinned, and that all claims have the owner references that whenDeleted asks for.
 std::optional<controlloop::ReconcileResult> finalizeGroup(const GroupContext& context,
-                                                          bool claims_synced,
-                                                          ResultBuilder& result);
+                                                          bool may_release, ResultBuilder& result);
 
 bool hasFinalizer(const kubeapi::StatefulGroup& group);
 

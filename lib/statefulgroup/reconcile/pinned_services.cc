@@ -58,9 +58,17 @@ std::optional<int> ordinalToSelect(const GroupContext& context, const ShardView&
     const bool needs_pin = labelledRole(*successor) != role && (is_in_time || is_pinned);
     return needs_pin ? std::optional(successor->replica.ordinal) : std::nullopt;
   }
-  if (!is_in_time) return std::nullopt;
+  // A former leader without any role is restarting its database, which takes longer.
+  if (!is_in_time || former->agent.role.role.empty()) return std::nullopt;
   result.requeueAfter(left);
   return former->replica.ordinal;
+}
+
+// In a paused group, the operator only undoes what a switchover has left behind.
+bool mayChange(const GroupContext& context, const ShardView& shard, const std::string& service) {
+  return modeOf(context.group) != GroupMode::kPaused ||
+         context.memory.stepped_down.contains(service) ||
+         std::ranges::any_of(shard.members, isSwitchingOver);
 }
 
 Answer setSelector(const GroupContext& context, const kubeapi::OwnedService& service,
@@ -73,20 +81,18 @@ Answer setSelector(const GroupContext& context, const kubeapi::OwnedService& ser
 
 }  // namespace
 
-PinnedServices pinServices(const GroupContext& context, const ObservedGroup& group,
+PinnedServices pinServices(const GroupContext& context, const std::vector<ShardView>& shards,
                            ResultBuilder& result) {
   PinnedServices pinned;
-  const bool is_paused = modeOf(context.group) == GroupMode::kPaused;
   const auto& services = context.observed.services;
-  for (const ShardView& shard : group.shards) {
+  for (const ShardView& shard : shards) {
     for (const Symbol& role : context.group.spec.services.client.roles) {
       const std::string name = context.names.roleService(shard.index, role.view());
       const auto service = std::ranges::find_if(services, [&](const auto& one) {
-        return one->meta.name.view() == name && isOwnedBy(one->meta, context.group);
+        return one->meta.name.view() == name &&
+               (isOwnedBy(one->meta, context.group) || isOrphanOf(one->meta, context.group));
       });
-      // In a paused group, the operator only undoes its own change.
-      if (service == services.end() || (is_paused && !context.memory.stepped_down.contains(name)))
-        continue;
+      if (service == services.end() || !mayChange(context, shard, name)) continue;
       std::optional<int> selected = selectedOrdinal(**service);
       const auto wanted = ordinalToSelect(context, shard, role, selected.has_value(), result);
       if (wanted != selected) {

@@ -8,6 +8,7 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "statefulgroup/plan/group_plan.h"
 #include "statefulgroup/reconcile/group_context.h"
@@ -19,7 +20,7 @@ namespace stowage::statefulgroup {
 using PinnedServices = std::map<std::string, Replica>;
 
 // Pins and unpins the Services of roles. It must run before the role labels change.
-PinnedServices pinServices(const GroupContext& context, const ObservedGroup& group,
+PinnedServices pinServices(const GroupContext& context, const std::vector<ShardView>& shards,
                            ResultBuilder& result);
 
 // Returns whether the action must wait until its shard's Services select by role again. Otherwise

@@ -91,7 +91,10 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
   ResultBuilder result(stop);
   if (mode == GroupMode::kStopping) {
     const bool claims_synced = ClaimOwnership(context, result).sync();
-    if (auto end = finalizeGroup(context, claims_synced, result)) return *end;
+    // After an orphaning deletion, no operator would restore the selector of a pinned Service.
+    const auto shards = viewShards(context.observed, context.names, {}, context.now);
+    const bool unpinned = pinServices(context, shards, result).empty();
+    if (auto end = finalizeGroup(context, claims_synced && unpinned, result)) return *end;
   } else if (!context.group.unreadable.empty()) {
     return reconcileUnreadable(context, result);
   } else if (mode != GroupMode::kPaused) {
@@ -102,7 +105,7 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
 
   ObservedGroup group = viewGroup(context, revisions, result);
   GroupPlan plan = planGroup(group);
-  const PinnedServices pinned = pinServices(context, group, result);
+  const PinnedServices pinned = pinServices(context, group.shards, result);
   for (ShardPlan& shard : plan.shards)
     std::erase_if(shard.actions, [&](const Action& one) { return waitsForServices(one, pinned); });
 

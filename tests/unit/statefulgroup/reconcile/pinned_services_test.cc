@@ -54,12 +54,12 @@ class PinnedService : public ElectedGroupTest {
     return endpoints_;
   }
   // Updates the followers. The leader is then asked to switch over, and steps down.
-  void stepDownForUpdate() {
+  void stepDownForUpdate(const std::string& role = "follower") {
     put(1, 3, withService(withImage("example.test/db:2")));
     for (int follower = 0; follower < 2; ++follower) elect("db-0-0", 1);
     ASSERT_THAT(hooks.asked, Contains("switchover db-0-0"));
     takeRemovals();
-    cluster.reportRole("db-0-0", "follower", 1);
+    cluster.reportRole("db-0-0", role, 1);
     pass();
   }
   void electSuccessorAfter(int milliseconds) {
@@ -108,6 +108,11 @@ TEST_F(PinnedService, IsEmptyWhileASlowSuccessorIsAwaited) {
   EXPECT_TRUE(selectsByRole());
 }
 
+TEST_F(PinnedService, LosesALeaderThatStopsItsDatabaseAtOnce) {
+  stepDownForUpdate("");
+  EXPECT_THAT(endpoints(), ElementsAre("db-0-0", ""));
+}
+
 TEST_F(PinnedService, LosesALeaderThatStepsDownUnaskedAtOnce) {
   cluster.reportRole("db-0-0", "follower", 1);
   pass();
@@ -122,8 +127,20 @@ TEST_F(PinnedService, SelectsByRoleWhenAnOperatorStarts) {
   EXPECT_TRUE(selectsByRole());
 }
 
-TEST_F(PinnedService, SelectsByRoleWhenTheGroupIsPaused) {
+TEST_F(PinnedService, SelectsByRoleBeforeAnOrphaningDeletionEnds) {
   stepDownForUpdate();
+  asAnotherClient([&] {
+    cluster.patch({Resource::kGroups, "ns", "db"}, "",
+                  R"({"metadata":{"finalizers":["stowage.dev/orderly-shutdown","orphan"]}})");
+  });
+  cluster.deleteGroup("db");
+  pass();
+  EXPECT_TRUE(selectsByRole());
+}
+
+TEST_F(PinnedService, SelectsByRoleIfANewOperatorFindsTheGroupPaused) {
+  stepDownForUpdate();
+  restart();
   Json paused = withImage("example.test/db:2");
   paused["managementPolicy"] = "Paused";
   put(1, 3, withService(paused));
