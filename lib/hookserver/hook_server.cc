@@ -18,8 +18,8 @@ constexpr base::Duration kSwitchoverRemembered = std::chrono::seconds(10);
 // The operator counts a call of more than a second as slow.
 constexpr base::Duration kMaxWaitForRole = std::chrono::milliseconds(400);
 constexpr base::Duration kBetweenRoles = std::chrono::milliseconds(10);
-// A role hook competes for the CPU with the database's own switchover, so it runs at most a quarter
-// of the time.
+// A role hook competes for the CPU with the database's own switchover, so the pause after each run
+// is this many times as long as the run.
 constexpr int kPausePerRole = 3;
 
 // A sidecar is small, and only the operator has something to ask.
