@@ -73,6 +73,8 @@ def move_leader(workload: Workload, leader: Object, successor: Object) -> None:
         target = ask_etcd(successor, "maintenance/status")["header"]["member_id"]
         ask_etcd(leader, "maintenance/transfer-leadership", {"targetID": target})
     elif workload.system == "zookeeper":
+        # A new transaction makes both followers equally recent, so that their IDs decide.
+        workload.writer.until_it_works(lambda connection: connection.prepare())
         workload.cluster.kubectl("delete", "pod", leader["metadata"]["name"], "--namespace", workload.namespace)
         workload.await_rest(without=frozenset([leader["metadata"]["uid"]]))
     else:
