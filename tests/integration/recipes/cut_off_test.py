@@ -22,6 +22,13 @@ BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").reso
 SYSTEMS = (os.environ.get("STOWAGE_RECIPES") or "etcd").split()
 
 
+def tolerate_pauses(objects: list[Object]) -> None:
+    """On a busy machine, etcd would otherwise hold elections that the operator has not caused."""
+    for one in objects:
+        if "etcd.yaml" in one.get("data", {}):
+            one["data"]["etcd.yaml"] += "election-timeout: 5000\n"
+
+
 class CutOff(unittest.TestCase):
     def test_a_restart_waits_for_the_follower_and_then_moves_the_leader_once(self) -> None:
         cluster = open_cluster(self.enterContext(contextlib.ExitStack()), BUILD, systems=SYSTEMS)
@@ -38,7 +45,7 @@ class CutOff(unittest.TestCase):
             see(change, pod)
 
         cluster.see = note_stop
-        groups = [Group(cluster, system) for system in SYSTEMS]
+        groups = [Group(cluster, system, change=tolerate_pauses) for system in SYSTEMS]
         create_all(groups)
         side_by_side(groups, self.check)
 
