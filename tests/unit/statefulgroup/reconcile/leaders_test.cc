@@ -223,6 +223,24 @@ TEST_F(ShardLeaders, ALeaderThatHasSteppedDownStaysUntilAnotherLeadsInALaterTerm
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-0"));
 }
 
+TEST_F(ShardLeaders, OnlyRemovingTheHookEndsTheWaitForASuccessor) {
+  hooks.answer = [this](const HookRequest&) -> HookAnswer {
+    cluster.reportRole("db-0-0", "follower", 1);
+    return {};
+  };
+  Json more = probed(withImage("example.test/db:2"));
+  put(1, 3, more);
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1"));
+  more["switchover"]["timeoutSeconds"] = 5;
+  put(1, 3, more);
+  clock.advance(std::chrono::seconds(61));
+  settle();
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  more.erase("switchover");
+  put(1, 3, more);
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-0"));
+}
+
 TEST_F(ShardLeaders, ARolloutMovesTheRoleOnceAndNoGateDelaysTheLabel) {
   put(1, 3, hook(probed(), "healthGates", "HTTP"));
   cluster.putGroup(

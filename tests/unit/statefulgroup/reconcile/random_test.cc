@@ -166,8 +166,13 @@ class Life : public GroupHarness {
   }
 
  private:
-  Json nextSpec() const {
+  Json nextSpec() {
     Json spec = randomSpec(with_claims_);
+    // Removing the hook ends a switchover. The former leader is then a follower like any other,
+    // even if a later spec has the hook again.
+    if (spec["switchover"]["mode"] == "None") {
+      for (const std::string& pod : pods()) cluster.mark(pod, kSteppedDown, false);
+    }
     if (probes_roles_) spec["roleProbe"].update({{"source", "HTTP"}, {"http", {{"port", 7000}}}});
     return spec;
   }
