@@ -54,6 +54,12 @@ require_go() {
   exit 1
 }
 
+# Some tools need a later Go than the oldest that Stowage accepts. GOTOOLCHAIN makes the installed Go download it.
+require_newer_go() {
+  require_go
+  if [[ "$(go env GOVERSION)" == go1.26* ]]; then export GOTOOLCHAIN=go1.27.3; fi
+}
+
 # exec_go_build ARGUMENT...: replaces this shell with `go build`. All builds use the same settings, so that they share
 # compiled packages. The settings save compile time by omitting debug information and collecting garbage less often.
 exec_go_build() {

@@ -13,14 +13,8 @@ oldest_k8s() { printf '1.34.4\n'; }
 # The newest version that Stowage is tested with. It is not the default, because it needs a newer Go.
 newest_k8s() { printf '1.38.0-rc.0\n'; }
 
-# require_go_for VERSION: selects a Go toolchain that can compile this Kubernetes version. If the installed Go is too
-# old, GOTOOLCHAIN makes it download a newer one.
-require_go_for() {
-  require_go
-  if [[ "$1" == 1.38.* && "$(go env GOVERSION)" == go1.26* ]]; then
-    export GOTOOLCHAIN=go1.27.0
-  fi
-}
+# require_go_for VERSION: selects a Go toolchain that can compile this Kubernetes version.
+require_go_for() { if [[ "$1" == 1.38.* ]]; then require_newer_go; else require_go; fi; }
 
 # k8s_module VERSION: prints the folder of the Go module that builds VERSION. That is this folder for the default
 # version, and a generated one in the cache for any other.

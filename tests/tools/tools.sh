@@ -41,7 +41,7 @@ module_of() {
     prometheus3) printf 'github.com/prometheus/prometheus 0.315.0 cmd/prometheus remove_all_sd\n' ;;
     descheduler) printf 'sigs.k8s.io/descheduler 0.36.0 cmd/descheduler\n' ;;
     # This build uses the KWOK provider, which creates Node objects instead of machines.
-    karpenter) printf 'sigs.k8s.io/karpenter 1.14.1 kwok\n' ;;
+    karpenter) printf 'sigs.k8s.io/karpenter 1.15.3 kwok\n' ;;
     kueue) printf 'sigs.k8s.io/kueue 0.17.8 cmd/kueue\n' ;;
     *) die "no such tool: $1 (see --help)" ;;
   esac
@@ -59,8 +59,10 @@ describe() {
 
 binary() { if [[ ! -x "$pinned" && -x "$from_conda" ]]; then printf '%s\n' "$from_conda"; else printf '%s\n' "$pinned"; fi; }
 
+require_go_for_module() { if [[ "$module" == */karpenter ]]; then require_newer_go; else require_go; fi; }
+
 module_folder() {
-  require_go
+  require_go_for_module
   (cd / && go mod download "$module@v$version") >&2 || die "$module cannot be downloaded"
   printf '%s/%s@v%s\n' "$(go env GOMODCACHE)" "$module" "$version"
 }
@@ -70,6 +72,7 @@ module_folder() {
 compile() {
   local folder
   local -a flags=(-mod=readonly -tags "$tags")
+  require_go_for_module
   folder="$(module_folder)"
   # Disable optimisation for these tools, because they take far longer to compile than to run.
   case "$module" in */descheduler | */karpenter | */kueue) flags+=('-gcflags=all=-dwarf=false -N -l') ;; esac
