@@ -1,2 +1,2 @@
-stowage_library(stowage_cel DEPS stowage_base stowage_kubeapi PRIVATE_DEPS ${RE2_LIBRARY})
+stowage_library(stowage_cel OPTIMISED DEPS stowage_base stowage_kubeapi PRIVATE_DEPS ${RE2_LIBRARY})
 target_include_directories(stowage_cel SYSTEM PRIVATE ${RE2_INCLUDE_DIR})

@@ -1,1 +1,1 @@
-stowage_library(stowage_drains DEPS stowage_rebalancing PRIVATE_DEPS nlohmann_json::nlohmann_json)
+stowage_library(stowage_drains OPTIMISED DEPS stowage_rebalancing PRIVATE_DEPS nlohmann_json::nlohmann_json)

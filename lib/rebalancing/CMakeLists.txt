@@ -1,1 +1,1 @@
-stowage_library(stowage_rebalancing DEPS stowage_planning PRIVATE_DEPS nlohmann_json::nlohmann_json)
+stowage_library(stowage_rebalancing OPTIMISED DEPS stowage_planning PRIVATE_DEPS nlohmann_json::nlohmann_json)

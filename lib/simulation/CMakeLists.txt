@@ -1,1 +1,1 @@
-stowage_library(stowage_simulation DEPS stowage_snapshot)
+stowage_library(stowage_simulation OPTIMISED DEPS stowage_snapshot)
