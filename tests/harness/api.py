@@ -6,6 +6,7 @@ import json
 import pathlib
 import select
 import ssl
+import tempfile
 from typing import Any
 
 MERGE = "application/merge-patch+json"
@@ -20,10 +21,11 @@ class Api:
             key.strip(): text.strip().strip('"')
             for key, _, text in (line.partition(": ") for line in config.splitlines())
         }
-        pair = folder / "admin.pem"
-        pair.write_bytes(b"".join(base64.b64decode(value[f"client-{part}-data"]) for part in ("certificate", "key")))
         self.tls = ssl.create_default_context(cadata=base64.b64decode(value["certificate-authority-data"]).decode())
-        self.tls.load_cert_chain(pair)
+        # Each client has its own file, because several threads can create clients at once.
+        with tempfile.NamedTemporaryFile(dir=folder, buffering=0) as pair:
+            pair.write(b"".join(base64.b64decode(value[f"client-{part}-data"]) for part in ("certificate", "key")))
+            self.tls.load_cert_chain(pair.name)
         self.line = http.client.HTTPSConnection(value["server"].removeprefix("https://"), context=self.tls, timeout=60)
         self.warnings = ""  # of the last answer
 

@@ -10,9 +10,11 @@ import sys
 import unittest
 
 sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
+from api_server import wait_for
 from workloads import SYSTEMS, Group, clients_of, create_all, open_cluster, side_by_side
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
+NOT_IN_SYNC = "is not an available voting member of shard 0 that is in sync"
 
 
 def names(group: Group) -> list[str]:
@@ -25,6 +27,27 @@ def switch_over(group: Group, flags: str = "") -> str:
     group.await_rest()
     print(f"{group.system}, switchover {flags}: longest pause {group.writer.longest_pause().seconds:.1f} s", flush=True)
     return names(group)[0]
+
+
+def refusals(group: Group) -> int:
+    events = group.cluster.get(f"/api/v1/namespaces/{group.namespace}/events")["items"]
+    refused = (event for event in events if event["reason"] == "SwitchoverFailed" and NOT_IN_SYNC in event["message"])
+    return sum(event.get("series", event).get("count") or 1 for event in refused)
+
+
+def switch_over_to(group: Group, wanted: str) -> str:
+    """A former leader can still be catching up although the group is ready. The request is then refused."""
+
+    def attempt() -> str:
+        before = refusals(group)
+        try:
+            return switch_over(group, f"--shard 0 --to {wanted}")
+        except AssertionError as error:
+            if NOT_IN_SYNC not in str(error):
+                wait_for(f"a refusal that explains: {error}", lambda: refusals(group) > before, 10)
+            return ""
+
+    return wait_for(f"{wanted} is in sync", attempt, interval=1)
 
 
 class Switchover(unittest.TestCase):
@@ -44,7 +67,7 @@ class Switchover(unittest.TestCase):
             else:
                 self.assertNotEqual(switch_over(group), first)
                 for wanted in reversed(names(group)[1:]):
-                    self.assertEqual(switch_over(group, f"--shard 0 --to {wanted}"), wanted)
+                    self.assertEqual(switch_over_to(group, wanted), wanted)
         self.assertEqual([writer.lost() for writer in writers], [[], []])
         self.assertEqual(group.uids(), uids)
 
