@@ -96,11 +96,11 @@ bench-rebalancing: check-deps ## replay the DLRM trace from a spread start with 
 	$(NINJA) -C build/release rebalancing_quality
 	for role in CN HN; do build/release/bench/rebalancing_quality "$(DATA)/dlrm2025" $$role $(or $(MODE),Enabled) $(or $(INTERVAL),24h); done
 
-bench-autoscalers: check-deps check-go ## play a day beside the real Karpenter, with and without Stowage: CLUSTER_AUTOSCALER=binary SEEDS PARALLEL OUT=folder; or an hour of CI jobs: DATA=folder TRACE
+bench-autoscalers: check-deps check-go ## play a day beside the real Karpenter, with and without Stowage: CLUSTER_AUTOSCALER=binary AUTOSCALERS SIDES SEEDS PARALLEL OUT=folder; or an hour of CI jobs: DATA=folder TRACE
 	@cmake --preset release >/dev/null
 	$(NINJA) -C build/release stowage-scheduler
 	bench/autoscalers/run.py --seeds $(or $(SEEDS),3) --parallel $(or $(PARALLEL),4) $(if $(OUT),--out $(OUT)) \
-	  $(if $(DATA),--data $(DATA)) $(if $(TRACE),--trace $(TRACE))
+	  $(if $(AUTOSCALERS),--autoscalers $(AUTOSCALERS)) $(if $(SIDES),--sides $(SIDES)) $(if $(DATA),--data $(DATA)) $(if $(TRACE),--trace $(TRACE))
 
 bench-databases: check-dev-deps controlplane ## compare StatefulGroups with StatefulSets in updates and drains; resumes from OUT=file: RUNS SYSTEMS SITUATIONS SIDES
 	@$(MAKE) --no-print-directory check-deps PACKAGES="iproute2 nftables $(if $(filter zookeeper,$(or $(SYSTEMS),zookeeper)),zookeeper)"

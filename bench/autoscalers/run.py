@@ -94,6 +94,17 @@ def mean_and_range(values: list[float]) -> str:
     return f"{low:.0f}" if low == high else f"{statistics.mean(values):.1f} ({low:.0f} to {high:.0f})"
 
 
+def print_runs(out: pathlib.Path) -> None:
+    print("| set-up | seed |", " | ".join(COLUMNS.values()), "|")
+    print("|---" * (len(COLUMNS) + 2) + "|")
+    for set_up in SET_UPS:
+        for file in sorted(out.glob(f"{set_up.autoscaler}-{set_up.side}-*/result.json")):
+            result = json.loads(file.read_text())
+            cells = (f"{result.get(key, 0):.0f}" for key in COLUMNS)
+            print(f"| {set_up.title} | {file.parent.name.rpartition('-')[2]} |", " | ".join(cells), "|")
+    print()
+
+
 def print_table(out: pathlib.Path) -> None:
     print("| set-up | runs |", " | ".join(COLUMNS.values()), "|")
     print("|---" * (len(COLUMNS) + 2) + "|")
@@ -137,6 +148,7 @@ def main() -> None:
         if each.autoscaler in options.autoscalers and each.side in options.sides
     ]
     finished = play_all(options.build.resolve(), options.out.resolve(), runs, options.parallel)
+    print_runs(options.out)
     print_table(options.out)
     sys.exit(0 if finished else 1)
 
