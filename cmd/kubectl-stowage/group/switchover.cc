@@ -26,6 +26,8 @@ using statefulgroup::Member;
 
 // The operator may need 30 seconds to confirm that the other members are in sync.
 constexpr base::Duration kTimeToBegin = std::chrono::seconds(45);
+constexpr base::Duration kTimeToEnd = std::chrono::seconds(10);
+constexpr base::Duration kPollInterval = std::chrono::milliseconds(500);
 
 class Switchover {
  public:
@@ -106,13 +108,17 @@ class Switchover {
     const base::SteadyTime begin_by = clock_.now() + kTimeToBegin;
     const base::SteadyTime end_by =
         begin_by + std::chrono::seconds(group_->spec.switchover.timeout_seconds);
-    for (; clock_.now() < end_by; clock_.sleepFor(std::chrono::milliseconds(500), {})) {
+    for (; clock_.now() < end_by; clock_.sleepFor(kPollInterval, {})) {
       if (const base::Status read = readShard(); !read.ok())
         return base::fail(
             read.withPrefix("the switchover was requested, but its result is unknown"));
       const Member* leader = statefulgroup::leaderOf(shard_, group_->spec);
       if (leader == nullptr) continue;
-      if (leader->pod->meta.name != former.meta.name) return describeResult(former, *leader->pod);
+      if (leader->pod->meta.name != former.meta.name) {
+        base::Result<std::string> result = describeResult(former, *leader->pod);
+        awaitEnd();
+        return result;
+      }
       const bool waiting = leader->pod->meta.annotations.find(kSwitchoverToAnnotation) != nullptr;
       if (!waiting && !statefulgroup::isSwitchingOver(*leader))
         return failure(former.meta.name.str() + " remains the leader");
@@ -125,6 +131,16 @@ class Switchover {
       }
     }
     return failure("no other member has become the leader yet");
+  }
+
+  // The successor can report its role before its term. Until the operator has seen both, it would
+  // refuse the next switchover of a script.
+  void awaitEnd() {
+    const base::SteadyTime end_by = clock_.now() + kTimeToEnd;
+    while (std::ranges::any_of(shard_.members, statefulgroup::isSwitchingOver)) {
+      clock_.sleepFor(kPollInterval, {});
+      if (clock_.now() >= end_by || !readShard().ok()) return;
+    }
   }
 
   [[nodiscard]] base::Result<std::string> describeResult(const kubeapi::MemberPod& former,

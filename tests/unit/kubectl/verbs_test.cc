@@ -1,6 +1,8 @@
 // Tests the API requests of the StatefulGroup verbs, and how they report the responses.
 #include "cmd/kubectl-stowage/group/verbs.h"
 
+#include <future>
+
 #include "cmd/kubectl-stowage/session.h"
 #include "testing/api/scripted_api_client.h"
 #include "unit/kubectl/kubectl_harness.h"
@@ -83,6 +85,29 @@ TEST_F(VerbsTest, SwitchoverAnnotatesTheLeaderAndReportsTheResult) {
   harness_.cluster.setRole("db-0-1", "leader");
   answerEverything();
   EXPECT_EQ(run(Verb::kSwitchover, "db"), "db-0-1 now leads shard 0 instead of db-0-0\n");
+}
+
+TEST_F(VerbsTest, SwitchoverReturnsOnlyWhenTheNextOneCanBegin) {
+  Json spec = testing::withImage("x:2");
+  spec["switchover"]["mode"] = "PodAnnotation";
+  harness_.putWithRoles({"leader", "follower", "follower"}, spec);
+  answerEverything();
+  api_.answer(pod("db-0-0"));
+  harness_.asAnotherClient([&] {
+    harness_.cluster.patch({Resource::kPods, "ns", "db-0-0"}, "",
+                           R"({"metadata":{"annotations":{"stowage.dev/switchover-to":""}}})");
+  });
+  harness_.pass();
+  harness_.cluster.setRole("db-0-0", "follower");
+  harness_.cluster.setRole("db-0-1", "leader");
+  ASSERT_THAT(pod("db-0-0"), HasSubstr(R"("stowage.dev/switchover":)"));
+  answerEverything();
+  harness_.settle();
+  answerEverything();
+  auto result = std::async(std::launch::async, [&] { return run(Verb::kSwitchover, "db"); });
+  EXPECT_TRUE(harness_.clock.waitForSleepers(1, std::chrono::seconds(60)));
+  harness_.clock.advance(std::chrono::seconds(1));
+  EXPECT_EQ(result.get(), "db-0-1 now leads shard 0 instead of db-0-0\n");
 }
 
 TEST_F(VerbsTest, SwitchoverSaysWhyItCannotBegin) {
