@@ -211,9 +211,11 @@ class Run(unittest.TestCase):
 
     def test_kubectl_stowage_reads_a_piped_dump_as_the_manual_says(self):
         words = re.search(r"docker run .* (kubectl-stowage .*)", (ROOT / "docs/start/packages.md").read_text())[1].split()
-        shown = self.container.run(*words, stdin=(ROOT / "examples/sample-cluster/cluster.json").read_text())
-        self.assertEqual((shown.returncode, shown.stderr), (0, ""))
-        self.assertRegex(shown.stdout, r"^You can save about \$\d+ a month")
+        self.assertEqual(words[1], "explain")
+        for verb, answer in (("explain", r"Based on \d+ nodes and \d+ pods of standard input"), ("simulate", r"^You can save about \$\d+ a month")):
+            shown = self.container.run(words[0], verb, *words[2:], stdin=(ROOT / "examples/sample-cluster/cluster.json").read_text())
+            self.assertEqual((shown.returncode, shown.stderr), (0, ""))
+            self.assertRegex(shown.stdout, answer)
 
     def test_a_server_of_another_authority_is_refused(self):
         place = self.identity("scheduler")
