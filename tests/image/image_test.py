@@ -212,7 +212,7 @@ class Run(unittest.TestCase):
     def test_kubectl_stowage_reads_a_piped_dump_as_the_manual_says(self):
         words = re.search(r"docker run .* (kubectl-stowage .*)", (ROOT / "docs/start/packages.md").read_text())[1].split()
         self.assertEqual(words[1], "explain")
-        for verb, answer in (("explain", r"Based on \d+ nodes and \d+ pods of standard input"), ("simulate", r"^You can save about \$\d+ a month")):
+        for verb, answer in (("explain", r"Based on \d+ nodes and \d+ pods of standard input"), ("simulate", r"^You can save about \$[\d,]+ a month")):
             shown = self.container.run(words[0], verb, *words[2:], stdin=(ROOT / "examples/sample-cluster/cluster.json").read_text())
             self.assertEqual((shown.returncode, shown.stderr), (0, ""))
             self.assertRegex(shown.stdout, answer)
