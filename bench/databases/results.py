@@ -1,10 +1,10 @@
-"""The results of the cases, their file, and the table that compares the sides."""
+"""The results of the cases, their file, and the tables that compare the sides."""
 
 import dataclasses
+import itertools
 import json
 import pathlib
 import statistics
-from collections.abc import Iterable
 
 GROUP = "group"
 POLICIES = ("Parallel", "OrderedReady")
@@ -71,17 +71,22 @@ def summarise(runs: list[Result]) -> Summary:
     )
 
 
-def row(cells: Iterable[object]) -> str:
-    return "| " + " | ".join(map(str, cells)) + " |"
+@dataclasses.dataclass(frozen=True)
+class Comparison:
+    """The group and the better StatefulSet of one system in one situation."""
+
+    system: str
+    situation: str
+    runs: list[Result]  # of the group
+    ours: Summary
+    theirs: Summary
 
 
-def table(results: list[Result], systems: dict[str, str], situations: dict[str, str]) -> str:
-    """Compares the group with the better StatefulSet, in the runs that all sides have. The dictionaries hold titles."""
-    headings = ["system", "situation", "first leader", "seconds without writes", "through the leader's Service"]
-    headings += ["writes lost", "leader's moves", "steps by hand", "duration in seconds", "better policy"]
-    lines, totals = [row(headings), "|" + "---|" * len(headings)], [0.0, 0.0]
+def compare(results: list[Result], systems: dict[str, str], situations: dict[str, str]) -> list[Comparison]:
+    """Uses only the runs that all sides have. The dictionaries hold titles."""
     by_case = {result.case: result for result in results}
-    for system, situation in ((system, situation) for system in systems for situation in situations):
+    comparisons = []
+    for system, situation in itertools.product(systems, situations):
         numbers = [
             number
             for number in sorted({case.run for case in by_case})
@@ -91,11 +96,26 @@ def table(results: list[Result], systems: dict[str, str], situations: dict[str, 
             continue
         runs = {side: [by_case[Case(system, situation, side, n)] for n in numbers] for side in (GROUP, *POLICIES)}
         ours, theirs = summarise(runs[GROUP]), min(summarise(runs[policy]) for policy in POLICIES)
-        service = [sum(run.service_gaps) for run in runs[GROUP] if run.service_gaps is not None]
-        cells = [
-            systems[system],
-            situations[situation],
-            ", ".join(str(run.leaders[0]) for run in runs[GROUP]),
+        comparisons.append(Comparison(systems[system], situations[situation], runs[GROUP], ours, theirs))
+    return comparisons
+
+
+def table(headings: list[str], rows: list[list[str]]) -> str:
+    lines = ["| " + " | ".join(cells) + " |" for cells in (headings, *rows)]
+    return "\n".join([lines[0], "|" + "---|" * len(headings), *lines[1:]])
+
+
+def table_of_cases(comparisons: list[Comparison]) -> str:
+    headings = ["system", "situation", "first leader", "seconds without writes", "through the leader's Service"]
+    headings += ["writes lost", "leader's moves", "steps by hand", "duration in seconds", "better policy"]
+
+    def cells(each: Comparison) -> list[str]:
+        ours, theirs = each.ours, each.theirs
+        service = [sum(run.service_gaps) for run in each.runs if run.service_gaps is not None]
+        return [
+            each.system,
+            each.situation,
+            ", ".join(str(run.leaders[0]) for run in each.runs),
             f"{ours.without_writes:.1f} : {theirs.without_writes:.1f}",
             f"{statistics.mean(service):.1f}" if service else "",
             f"{ours.lost} : {theirs.lost}",
@@ -104,7 +124,23 @@ def table(results: list[Result], systems: dict[str, str], situations: dict[str, 
             f"{ours.seconds:.0f} : {theirs.seconds:.0f}",
             theirs.side,
         ]
-        lines.append(row(cells))
-        totals = [totals[0] + ours.without_writes, totals[1] + theirs.without_writes]
-    lines.append(row(["all", "", "", f"{totals[0]:.1f} : {totals[1]:.1f}", *[""] * 6]))
-    return "\n".join(lines)
+
+    return table(headings, [cells(each) for each in comparisons])
+
+
+def table_of_situations(comparisons: list[Comparison]) -> str:
+    """Adds up the systems."""
+
+    def cells(title: str, chosen: list[Comparison]) -> list[str]:
+        sides = ([each.ours for each in chosen], [each.theirs for each in chosen])
+        return [
+            title,
+            " : ".join(f"{sum(each.without_writes for each in side):.1f}" for side in sides),
+            " : ".join(f"{sum(each.lost for each in side)}" for side in sides),
+            " : ".join(f"{sum(each.seconds for each in side):,.0f}" for side in sides),
+        ]
+
+    titles = dict.fromkeys(each.situation for each in comparisons)
+    rows = [cells(title, [each for each in comparisons if each.situation == title]) for title in titles]
+    headings = ["situation", "seconds without writes", "writes lost", "duration in seconds"]
+    return table(headings, [*rows, cells("all", comparisons)])

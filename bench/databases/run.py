@@ -3,7 +3,7 @@
 
 It prints how long the client could not write. One side runs at a time, and the machine should be idle. Each result is
 added to the file of --out at once, and cases that are in this file do not run again. To repeat a case, delete its line.
-docs/background/benchmarks-databases.md describes the method.
+bench/databases/README.md describes the method.
 """
 
 import argparse
@@ -176,7 +176,8 @@ def main() -> None:
         run_all(waiting, given.build, given.out)
     measured = results.load(given.out)
     print("\nCells with a colon are StatefulGroup : StatefulSet. A row needs the results of all three sides.\n")
-    print(results.table(measured, SYSTEMS, {name: title for name, (title, _) in SITUATIONS.items()}))
+    comparisons = results.compare(measured, SYSTEMS, {name: title for name, (title, _) in SITUATIONS.items()})
+    print(results.table_of_cases(comparisons), results.table_of_situations(comparisons), sep="\n\n")
     if failed := missing():
         sys.exit(f"error: {len(failed)} cases did not end, as printed above. Run the same command to try them again.")
     if any(result.lost for result in measured if result.case.side == GROUP):
