@@ -39,11 +39,8 @@ class Commands(unittest.TestCase):
         self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": self.ns}})
 
     def tearDown(self):
-        for kind in ("deployments", "replicasets", "statefulsets", "daemonsets"):
-            self.api.must("DELETE", f"/apis/apps/v1/namespaces/{self.ns}/{kind}")
         self.cluster.remove_nodes(self.cluster.workers())
-        pods = f"/api/v1/namespaces/{self.ns}/pods?gracePeriodSeconds=0"
-        wait_for("the pods are gone", lambda: not self.api.must("DELETE", pods)["items"])
+        self.cluster.remove_workloads(self.ns)
 
     def worker(self, name, spec=None, **room):
         node = objects.node(name, 4)

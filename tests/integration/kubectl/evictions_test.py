@@ -110,7 +110,7 @@ class Evictions(unittest.TestCase):
         web = objects.workload("Deployment", "web", replicas=1)
         web["spec"]["template"]["spec"]["schedulerName"] = "stowage-scheduler"
         cluster.create([web])
-        self.addCleanup(cluster.k, "delete", "deployments,replicasets,pods", "--all")
+        self.addCleanup(cluster.remove_workloads, "default")
         cluster.k("rollout", "status", "deployment/web", "--timeout=120s")
         self.await_webhook_report("good: the eviction webhook works")
         self.assertNotIn("wrong", self.report("permissions"))

@@ -26,6 +26,15 @@ CONTROLLERS = ("deployment", "replicaset", "statefulset", "daemonset", "job", "d
 LEASE = f"/apis/coordination.k8s.io/v1/namespaces/{SYSTEM}/leases/stowage-scheduler"
 HISTORY = f"/api/v1/namespaces/{SYSTEM}/configmaps/stowage-scheduler-rebalancer"
 PATHS = {"Node": "/api/v1/nodes", "Pod": "/api/v1/namespaces/{}/pods"}
+# Owners come before the objects that they create.
+WORKLOADS = (
+    "/apis/apps/v1/namespaces/{}/deployments",
+    "/apis/apps/v1/namespaces/{}/replicasets",
+    "/apis/apps/v1/namespaces/{}/statefulsets",
+    "/apis/apps/v1/namespaces/{}/daemonsets",
+    "/apis/batch/v1/namespaces/{}/jobs",
+    PATHS["Pod"],
+)
 
 
 class LiveCluster(Cluster):
@@ -102,23 +111,29 @@ class LiveCluster(Cluster):
         for name in names:
             self.api.must("DELETE", f"/api/v1/nodes/{name}")
 
+    def remove_workloads(self, namespace):
+        """Deletes the workloads and pods of a namespace until none is left.
+
+        No garbage collector runs here. If the Deployment controller sees the deletion of a ReplicaSet before that of
+        its Deployment, it creates the ReplicaSet again.
+        """
+        paths = [f"{kind.format(namespace)}?gracePeriodSeconds=0&propagationPolicy=Background" for kind in WORKLOADS]
+
+        def delete_all():
+            return [item for path in paths for item in self.api.must("DELETE", path)["items"]]
+
+        wait_for(f"the workloads and pods of {namespace} are gone", lambda: not delete_all())
+
     def clear(self, namespace):
         """Ends the programs, and removes the workers, the workloads of a namespace and the rebalancer's history."""
         for name in list(self.processes):
             self.end(name)
         self.api("DELETE", HISTORY)
-        self.k(
-            "delete",
-            "deployments,replicasets,statefulsets,statefulgroups,jobs",
-            "--all",
-            "-n",
-            namespace,
-            "--wait=false",
-        )
+        self.k("delete", "statefulgroups", "--all", "-n", namespace, "--wait=false")
         self.remove_nodes(self.workers())
-        for each in ("default", namespace):
-            path = f"/api/v1/namespaces/{each}/pods?gracePeriodSeconds=0"
-            wait_for("the pods are gone", lambda path=path: not self.api.must("DELETE", path)["items"])
+        self.remove_workloads(namespace)
+        path = "/api/v1/namespaces/default/pods?gracePeriodSeconds=0"
+        wait_for("the pods are gone", lambda: not self.api.must("DELETE", path)["items"])
 
     def events(self, reason, namespace="default"):
         return self.items(f"/api/v1/namespaces/{namespace}/events?fieldSelector=reason%3D{reason}")
