@@ -31,7 +31,7 @@ MUTATIONS = [
     ("live: the other members are not read before a removal", ACTIONS + "remove_pod.cc",
      "if (ActionResult check = checkMinAvailable(context, action.replica, isPermanentRemoval(action)); !check.done()) return check;", ""),
     ("flights: the planner does not wait for an unavailable member", PLAN + "wait_for_members.cc",
-     "if (!waits) return Outcome::kNothing;", "if (!waits || waits) return Outcome::kNothing;"),
+     "if (!waits) return Outcome::kNothing;", "if (true) return Outcome::kNothing;"),
     ("stuck: an outdated pod that never ran is left alone", PLAN + "replace_unready.cc",
      "if (member.replacement_asked || on_delete || !member.outdated()) continue;",
      "if (member.wanted || on_delete) continue;"),
