@@ -77,8 +77,9 @@ data:
     # Prints nothing if no Sentinel knows a primary.
     primary() { ask_all opinion | newest | cut -d' ' -f3; }
 
-    priority_of() { server "$1" info replication 2>/dev/null | grep '^slave_priority:' || true; }
-    promotable_replicas() { count ':[1-9]' "$(ask_all priority_of)"; }
+    priority_of() { server "$1" info replication 2>/dev/null | grep -E '^(slave_priority:|role:master)' || true; }
+    # A replica that has just been promoted counts, too, because the Sentinels name it up to a second later.
+    promotable_replicas() { count ':([1-9]|master)' "$(ask_all priority_of)"; }
 
     # Members exchange notes before their servers run. Sentinel stores no keys, so a note is the key pattern of a disabled user.
     # start-sentinel.sh discards the notes, so they never take effect in a copy of the volume.
@@ -459,8 +460,14 @@ data:
       read -r _ other_sentinels sentinel_primary primary_health sentinel_quorum <<END
     $(opinion "$POD_IP" 0.5)
     END
+      failover_timeout=''
       # No command shows the epoch of the last election in which this Sentinel has voted.
-      while read -r _ name _ value; do [ "$name" != leader-epoch ] || vote=$value; done < sentinel.conf
+      while read -r _ name _ value; do
+        case $name in
+          leader-epoch) vote=$value ;;
+          failover-timeout) failover_timeout=$value ;;
+        esac
+      done < sentinel.conf
       case $sentinel_primary in
         "$following") endorsed=$following disagreements=0 ;;
         "$me") disagreements=0 ;;
@@ -543,6 +550,9 @@ data:
       if [ $state != in_sync ] || [ $((uptime - ${preferred_since:=$uptime})) -ge 20 ]; then configure replica-priority "$priority"; fi
     }
 
+    # The switchover hook shortens this timeout for a moment, and can be killed before it restores it.
+    restore_failover_timeout() { [ "$failover_timeout" != 1 ] || sentinel "$POD_IP" set db failover-timeout 15000 > /dev/null; }
+
     adjust_quorums() {
       [ -n "$sentinel_quorum" ] || return 0
       adjust_sentinel_quorum $((other_sentinels + 1)) "$sentinel_quorum" "$uptime"
@@ -578,6 +588,7 @@ data:
       classify
       act
       end_preference
+      restore_failover_timeout
       follow_sentinel
       adjust_quorums
       report
@@ -751,14 +762,54 @@ spec:
           done
         }
 
+        failover_state() { sentinel "$1" primary db 2>/dev/null | field failover-state; }
+        online_replicas() { server "$1" info replication 2>/dev/null | grep -c state=online || true; }
+
+        # Prints why the last failover is not over for that member. Sentinel would choose a former primary although it lacks writes,
+        # and would pause all writes for a replica that is not connected.
+        obstacle() {
+          case $(server "$1" info replication 2>/dev/null) in
+            *role:master*) [ "$1" = "$POD_IP" ] || echo "the former primary at $1 has not been demoted yet" ;;
+            *master_link_status:down*slave_priority:[1-9]*) echo "the replica at $1 is not connected yet" ;;
+          esac
+          [ -z "$(failover_state "$1")" ] || echo "the Sentinel at $1 has not finished another failover"
+        }
+
+        # After the promotion, the Sentinel that leads the failover waits for the other replicas. If the new primary fails meanwhile,
+        # that Sentinel misses the next failover, and later restores the failed primary. A short timeout ends its wait.
+        end_failover() {
+          for _ in $(seq 10); do
+            [ "$(failover_state "$STOWAGE_CANDIDATE_HOST")" = reconf_slaves ] || break
+            # The end of the failover would discard a REPLICAOF that has not been sent yet.
+            if sentinel "$STOWAGE_CANDIDATE_HOST" replicas db | grep -q reconf_; then
+              sentinel "$STOWAGE_CANDIDATE_HOST" set db failover-timeout 1 > /dev/null
+            fi
+            sleep 0.1
+          done
+          sentinel "$STOWAGE_CANDIDATE_HOST" set db failover-timeout 15000 > /dev/null
+        }
+
+        # This member may stop next, and writes then need the other replicas.
+        await_replicas() {
+          deadline=$(($(date +%s) + 15))
+          while successor=$(server "$POD_IP" role | field slave | grep .); do
+            [ "$(online_replicas "$successor")" -lt "$1" ] && [ "$(date +%s)" -lt $deadline ] || return 0
+            sleep 0.2
+          done
+          echo "the new primary has failed, and this member has taken over again"
+          exit 1
+        }
+
         [ "$(role "$POD_IP")" = master ] || exit 0
         : "${STOWAGE_CANDIDATE_HOST:?no replica can take over}"
         case ${STOWAGE_OPERATION_ID:-} in */SwitchoverTo/*) prefer_candidate "$STOWAGE_CANDIDATE_HOST" ;; esac
-        sentinel "$STOWAGE_CANDIDATE_HOST" failover db coordinated
         addresses=$(addresses) resumed=''
-        while sentinel "$STOWAGE_CANDIDATE_HOST" primary db | grep -q failover_in_progress; do
+        if for address in $addresses; do obstacle "$address" & done | grep .; then exit 1; fi
+        replicas=$(online_replicas "$POD_IP")
+        sentinel "$STOWAGE_CANDIDATE_HOST" failover db coordinated
+        while failover_state "$STOWAGE_CANDIDATE_HOST" | grep -qvx reconf_slaves; do
           case $resumed$(server "$POD_IP" info replication) in
-            yes*) sleep 0.2 ;;
+            yes*) sleep 0.05 ;;
             # Writes are paused until the replica reports its offset, which it would do only once a second.
             *waiting-for-sync*) for address in $addresses; do echo 'replconf getack *' | server "$address" --pipe > /dev/null || true; done ;;
             # Sentinel would notice the new primary up to a second later. Until then clients would hang here.
@@ -769,6 +820,9 @@ spec:
         [ "$(role "$POD_IP")" = slave ] || { echo "Sentinel gave up the failover"; exit 1; }
         # The loop can miss its moment. A paused replica would acknowledge no write for up to failover-timeout.
         server "$POD_IP" client unpause
+        # That Sentinel may have failed together with the new primary.
+        end_failover || true
+        await_replicas "$replicas"
     # The member has the data, and the Sentinels can use it in a failover.
     postRestart:
       command:

@@ -60,8 +60,9 @@ newest() { grep '^[0-9]' | sort -n | tail -n 1; }
 # Prints nothing if no Sentinel knows a primary.
 primary() { ask_all opinion | newest | cut -d' ' -f3; }
 
-priority_of() { server "$1" info replication 2>/dev/null | grep '^slave_priority:' || true; }
-promotable_replicas() { count ':[1-9]' "$(ask_all priority_of)"; }
+priority_of() { server "$1" info replication 2>/dev/null | grep -E '^(slave_priority:|role:master)' || true; }
+# A replica that has just been promoted counts, too, because the Sentinels name it up to a second later.
+promotable_replicas() { count ':([1-9]|master)' "$(ask_all priority_of)"; }
 
 # Members exchange notes before their servers run. Sentinel stores no keys, so a note is the key pattern of a disabled user.
 # start-sentinel.sh discards the notes, so they never take effect in a copy of the volume.

@@ -35,8 +35,14 @@ read_sentinel() {
   read -r _ other_sentinels sentinel_primary primary_health sentinel_quorum <<END
 $(opinion "$POD_IP" 0.5)
 END
+  failover_timeout=''
   # No command shows the epoch of the last election in which this Sentinel has voted.
-  while read -r _ name _ value; do [ "$name" != leader-epoch ] || vote=$value; done < sentinel.conf
+  while read -r _ name _ value; do
+    case $name in
+      leader-epoch) vote=$value ;;
+      failover-timeout) failover_timeout=$value ;;
+    esac
+  done < sentinel.conf
   case $sentinel_primary in
     "$following") endorsed=$following disagreements=0 ;;
     "$me") disagreements=0 ;;
@@ -119,6 +125,9 @@ end_preference() {
   if [ $state != in_sync ] || [ $((uptime - ${preferred_since:=$uptime})) -ge 20 ]; then configure replica-priority "$priority"; fi
 }
 
+# The switchover hook shortens this timeout for a moment, and can be killed before it restores it.
+restore_failover_timeout() { [ "$failover_timeout" != 1 ] || sentinel "$POD_IP" set db failover-timeout 15000 > /dev/null; }
+
 adjust_quorums() {
   [ -n "$sentinel_quorum" ] || return 0
   adjust_sentinel_quorum $((other_sentinels + 1)) "$sentinel_quorum" "$uptime"
@@ -154,6 +163,7 @@ while :; do
   classify
   act
   end_preference
+  restore_failover_timeout
   follow_sentinel
   adjust_quorums
   report

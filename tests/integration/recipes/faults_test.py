@@ -110,6 +110,11 @@ class ValkeyAlone(Trial):
     def test_a_primary_with_a_shorter_file_overwrites_no_replica(self) -> None:
         self.play([Group(self.cluster, "valkey")], schedule.parse("aof-cut/leader/3/none/0") * 2)
 
+    def test_the_new_primary_fails_right_after_a_switchover(self) -> None:
+        """Sentinel chooses between equal replicas by their random ids, so each fault is repeated."""
+        faults = "kill/successor/0/drain/0 " * 2 + "node-lost/successor/0/drain/0 freeze/successor/11/drain/0"
+        self.play([Group(self.cluster, "valkey")], schedule.parse(faults) * 2)
+
     def test_scaling_in_keeps_a_replica(self) -> None:
         group = Group(self.cluster, "valkey")
         create_all([group])

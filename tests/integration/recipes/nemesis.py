@@ -19,6 +19,7 @@ from workloads import PATIENCE, Group, Workload
 from writer import Writer
 
 OUT_OF_SERVICE = "node.kubernetes.io/out-of-service"
+FOLLOWING = r"master_host:([^.]+).*master_link_status:up.*slave_priority:[1-9]"  # in the INFO of a Valkey replica
 UNREPORTED_OUTAGE = 120  # After this many seconds without a write, the group must not claim to be available.
 
 
@@ -63,6 +64,7 @@ class Nemesis:
         self.writers: list[Writer] = []  # that wrote only during this fault
         self.reported = ""  # what the condition Available said while clients could not write
         self.lost = ""  # the node or the claim that will not return
+        self.drained = ""  # the leader whose node is being drained
         self.cleanup = contextlib.ExitStack()
 
     def strike(self) -> None:
@@ -89,6 +91,7 @@ class Nemesis:
             self.workload.request_restart()
         elif during == "drain":
             leader = self.member("leader")
+            self.drained = leader["metadata"]["name"]
             self.replaced.add(leader["metadata"]["uid"])
             self.cleanup.callback(self.cluster.kubectl, "uncordon", leader["spec"]["nodeName"])
             drain = threading.Thread(target=self.drain, args=[leader["spec"]["nodeName"]], daemon=True)
@@ -308,7 +311,26 @@ class Nemesis:
             ]
             return min(followers, key=lambda pod: pod["metadata"]["name"], default=None)
 
-        return wait_for(f"a {target}", find, PATIENCE)
+        return self.successor() if target == "successor" else wait_for(f"a {target}", find, PATIENCE)
+
+    def successor(self) -> Object:
+        """Only for Valkey: returns the new primary as soon as both other members follow it and can be promoted."""
+        pods = {pod["metadata"]["name"]: pod for pod in self.workload.pods()}
+
+        def followed_by(pod: Object) -> str | None:
+            with (
+                contextlib.suppress(Exception),
+                contextlib.closing(self.workload.client(pod["status"]["podIP"], 1)) as server,
+            ):
+                found = re.search(FOLLOWING, server.call("INFO", "replication").decode(), re.DOTALL)
+                return found and found[1]
+            return None
+
+        def find() -> Object | None:
+            followed = [followed_by(pod) for pod in pods.values()]
+            return next((pod for name, pod in pods.items() if followed.count(name) == 2 and name != self.drained), None)
+
+        return wait_for("a successor", find, PATIENCE)
 
     def signal(self, pod: Object, container: str, verb: str) -> None:
         self.cluster.tell_nodes("containers", self.namespace, pod["metadata"]["name"], container, verb)

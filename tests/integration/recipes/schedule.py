@@ -29,7 +29,7 @@ PARTITIONS = """
 class Fault(NamedTuple):
     kind: str
     # leader or follower. For power-loss the order of return, such as bfl: the member that is behind, the followers, the leader.
-    # For partition its shape.
+    # For partition its shape. During a drain of Valkey, successor is the member that has just taken over.
     target: str
     seconds: int  # for power-loss: between two returns
     during: str  # one of OPERATIONS, or N-members: the group is at rest with that size

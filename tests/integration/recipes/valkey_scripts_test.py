@@ -60,10 +60,10 @@ def leading(primary: str, online: int = 1) -> Replies:
 class ValkeyTest(ScriptTest):
     system, shell = "valkey", "sh"
 
-    def guard(self, *steps: Replies, members: int = 3) -> list[str]:
+    def guard(self, *steps: Replies, members: int = 3, sentinel_conf: str = "") -> list[str]:
         """Returns what the guard changes in the last step."""
         self.write("tmp/changes", "")
-        self.write("data/sentinel.conf", "")
+        self.write("data/sentinel.conf", sentinel_conf)
         self.log = self.run_script(f"sh /recipe/guard.sh {OLD}", servers(*steps, members=members))
         changes = [line.split(" ", 1) for line in (self.root / "tmp/changes").read_text().splitlines()]
         return [change.removeprefix("config set ").strip() for step, change in changes if int(step) == len(steps) - 1]
@@ -108,6 +108,11 @@ class Guard(ValkeyTest):
     def test_the_candidate_of_a_switchover_is_not_preferred_after_a_crash(self) -> None:
         self.assertEqual(self.guard(replica(), replica(priority=1)), [])
         self.assertIn("replica-priority 100", self.guard(replica(), replica("down", priority=1)))
+
+    def test_the_timeout_of_an_interrupted_switchover_is_restored(self) -> None:
+        for timeout, expected in ((1, ["-p 26379 sentinel set db failover-timeout 15000"]), (15000, [])):
+            changes = self.guard(replica(), replica(), sentinel_conf=f"sentinel failover-timeout db {timeout}\n")
+            self.assertEqual(changes, expected)
 
 
 class Quorums(ValkeyTest):
@@ -180,6 +185,12 @@ class Seeding(ValkeyTest):
                 self.assertEqual("sentinel monitor" in configuration, kept)
                 self.assertNotIn("consent", configuration)
 
+    def test_a_restarted_primary_waits_while_a_replica_is_being_promoted(self) -> None:
+        self.write("data/appendonlydir/appendonly.aof.manifest", "")
+        replicas = {f"{OLD} info *": "slave_priority:100\r\n", f"{NEW} info *": "role:master\r\n"}
+        log = self.run_script("sh -e /recipe/start-valkey.sh", servers(sentinels(ME) | replicas))
+        self.assertIn("waiting for a failover after this primary's restart", log)
+
     def test_consent_is_refused_where_it_would_lose_data(self) -> None:
         for state, reason in (
             (leading(NEW), "has a primary"),
@@ -216,26 +227,65 @@ class Reports(ValkeyTest):
             self.assertEqual(self.run_script(self.hook("postRestart"), f"{state}addresses() {{ echo {ME}; }}\n"), "")
 
 
-class Switchover(ValkeyTest):
-    # The failover has ended before the hook looks again, and has left this server with the role $ROLE.
-    QUICK_FAILOVER = """
-now=master
-role() { echo $now; }
-sentinel() { [ "$2" != failover ] || now=$ROLE; }
-server() { shift; echo "$*"; }
-addresses() { :; }
-"""
+def failover(state: str, flags: str = "slave") -> Replies:
+    """The answers of the candidate's Sentinel. The flags are those of the other replica."""
+    return {f"{NEW} * primary db": f"failover-state\n{state}\n", f"{NEW} * replicas db": f"flags\n{flags}\n"}
 
-    def switchover_that_leaves(self, role: str, status: int) -> str:
-        return self.run_script(
-            self.hook("switchover"), self.QUICK_FAILOVER, status, STOWAGE_CANDIDATE_HOST=NEW, ROLE=role
+
+class Switchover(ValkeyTest):
+    # The request for a failover also begins the next step.
+    REQUEST = """
+sentinel() { [ "$2" != failover ] || sleep; at=$1; shift; server "$at" -p 26379 sentinel "$@"; }
+"""
+    DEMOTED = leading(ME, online=2) | {f"{ME} role": f"slave\n{NEW}\n"}
+    DONE = DEMOTED | leading(NEW, online=2)
+
+    def switchover(self, *steps: Replies, status: int = 0, before: Replies | None = None) -> list[str]:
+        """The steps follow the request. Returns the changes, each after the number of its step."""
+        self.write("tmp/changes", "")
+        steps = (leading(ME, online=2) | (before or {}), *steps)
+        self.log = self.run_script(
+            self.hook("switchover"), servers(*steps) + self.REQUEST, status, STOWAGE_CANDIDATE_HOST=NEW
         )
+        return (self.root / "tmp/changes").read_text().replace("-p 26379 sentinel set db ", "").splitlines()
 
     def test_the_old_primary_does_not_stay_paused(self) -> None:
-        self.assertEqual(self.switchover_that_leaves("slave", 0), "client unpause")
+        self.assertIn("1 client unpause", self.switchover(self.DONE))
 
     def test_a_primary_that_has_not_stepped_down_keeps_its_pause(self) -> None:
-        self.assertEqual(self.switchover_that_leaves("master", 1), "Sentinel gave up the failover")
+        self.assertEqual(self.switchover(leading(ME), status=1), [])
+        self.assertEqual(self.log, "Sentinel gave up the failover")
+
+    def test_no_switchover_begins_before_the_last_failover_is_over(self) -> None:
+        for before, reason in (
+            ({f"{OLD} info *": "role:master\r\n"}, f"the former primary at {OLD} has not been demoted yet"),
+            ({f"{OLD} info *": "master_link_status:down\r\nslave_priority:100\r\n"}, "is not connected yet"),
+            (failover("reconf_slaves"), "has not finished another failover"),
+        ):
+            self.assertEqual(self.switchover(self.DONE, status=1, before=before), [])
+            self.assertIn(reason, self.log)
+
+    def test_a_replica_that_cannot_be_promoted_delays_no_switchover(self) -> None:
+        behind = {f"{OLD} info *": "master_link_status:down\r\nslave_priority:0\r\n", f"{ME} info *": "role:master\r\n"}
+        self.assertIn("1 client unpause", self.switchover(self.DONE, before=behind))
+
+    def test_the_hook_works_with_the_scripts_of_an_earlier_release(self) -> None:
+        self.scripts = self.recipe(RELEASED)[0]["data"]
+        self.assertIn("1 client unpause", self.switchover(self.DONE))
+        self.assertEqual(self.log, "")
+
+    def test_the_failover_ends_as_soon_as_sentinel_has_told_the_other_replicas(self) -> None:
+        changes = self.switchover(
+            self.DEMOTED | failover("wait_promotion"),
+            self.DEMOTED | failover("reconf_slaves"),
+            self.DEMOTED | failover("reconf_slaves", "slave,reconf_sent"),
+            self.DONE,
+        )
+        self.assertEqual(changes[1:], ["3 failover-timeout 1", "4 failover-timeout 15000"])
+
+    def test_the_hook_fails_if_the_member_takes_over_again_before_the_replicas_follow(self) -> None:
+        self.switchover(self.DEMOTED | leading(NEW, online=1), self.DEMOTED, leading(ME), status=1)
+        self.assertEqual(self.log, "the new primary has failed, and this member has taken over again")
 
 
 if __name__ == "__main__":
