@@ -160,7 +160,9 @@ def main():
     first, outcomes = int(os.environ.get("SEED", "1")), []
     seeds = range(first, first + int(os.environ.get("CLUSTERS", "25")))
     with concurrent.futures.ProcessPoolExecutor(2) as pool:
-        for of_seed in pool.map(functools.partial(try_seed, plugin), seeds):
+        for done, of_seed in enumerate(pool.map(functools.partial(try_seed, plugin), seeds), 1):
+            if done % 100 == 0:
+                print(f"{done} of {len(seeds)} clusters", flush=True)
             outcomes += of_seed
             for outcome in of_seed:
                 if outcome.broken:
