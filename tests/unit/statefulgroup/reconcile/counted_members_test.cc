@@ -55,6 +55,18 @@ TEST_F(CountedMembers, AMemberThatHasNotJoinedIsNoVoterForTheBudget) {
   EXPECT_EQ(minAvailable(), 2);
 }
 
+// The member is ready and has joined, but the hook can take its vote away at any moment.
+TEST_F(CountedMembers, AMemberThatIsWantedAgainIsNoVoterForTheBudgetWhileLeaveRuns) {
+  put(1, 3, members());
+  lettingNobodyGo(HookAnswer::Kind::kWorking);
+  put(1, 2, members());
+  put(1, 3, members());
+  EXPECT_EQ(minAvailable(), 3);
+  lettingNobodyGo(HookAnswer::Kind::kRefused);
+  waitLong();
+  EXPECT_EQ(minAvailable(), 2) << reason();
+}
+
 // Two pods are gone, so the PodDisruptionBudget already requires all remaining pods.
 TEST_F(CountedMembers, AnInPlaceUpdateFixesAgentsThatDoNotRemoveAbsentMembers) {
   put(1, 7, members());
