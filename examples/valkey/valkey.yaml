@@ -205,7 +205,13 @@ data:
     until drop_foreign_identity && configuration | cat > sentinel.next; do sleep 5; done
     sync sentinel.next
     mv sentinel.next sentinel.conf
-    exec valkey-server sentinel.conf --sentinel --bind "$POD_IP"
+
+    # guard.sh restarts Sentinel with SHUTDOWN. After a crash, sh -e ends the container.
+    trap 'kill $! || true; wait; exit 0' TERM
+    while :; do
+      valkey-server sentinel.conf --sentinel --bind "$POD_IP" &
+      wait $!
+    done
   start-valkey.sh: |
     # Finds out which member is the primary, and starts the server when that cannot destroy data.
     . /recipe/functions.sh
@@ -426,10 +432,11 @@ data:
       fi
     )
   guard.sh: |
-    # Runs beside the server, keeps the quorums up to date, and closes two gaps of Sentinel:
+    # Runs beside the server, keeps the quorums up to date, and closes three gaps of Sentinel:
     # - Sentinel promotes replicas that have missed writes. Such a replica gets the priority 0, which means "never".
     # - A primary that returns during its failover gets writes acknowledged by the replicas that still follow it.
     #   So a replica detaches from a silent primary, and stays away until the Sentinels have decided.
+    # - A Sentinel that is cut off can start a failover alone. See discard_old_reports.
     . /recipe/functions.sh
     . /recipe/quorums.sh
     following=$1 state=starting priority=0 attached=no uptime=0
@@ -553,6 +560,16 @@ data:
     # The switchover hook shortens this timeout for a moment, and can be killed before it restores it.
     restore_failover_timeout() { [ "$failover_timeout" != 1 ] || sentinel "$POD_IP" set db failover-timeout 15000 > /dev/null; }
 
+    # Sentinel keeps the others' reports that a primary is down, even after the failover. If this replica were cut off later, its Sentinel
+    # would count them, start an election, and promote the replica when the link returns. Only a restart discards the reports and nothing else.
+    discard_old_reports() {
+      [ $state = in_sync ] || [ $state = behind ] || return 0
+      sentinel "$POD_IP" sentinels db 2>/dev/null | grep -q master_down || return 0
+      [ "$(sentinel "$POD_IP" primary db | field flags)" = master ] && sentinel "$POD_IP" flushconfig > /dev/null || return 0
+      echo "guard: restarting Sentinel, which still has reports of an earlier outage"
+      server "$POD_IP" -p 26379 shutdown
+    }
+
     adjust_quorums() {
       [ -n "$sentinel_quorum" ] || return 0
       adjust_sentinel_quorum $((other_sentinels + 1)) "$sentinel_quorum" "$uptime"
@@ -592,6 +609,7 @@ data:
       follow_sentinel
       adjust_quorums
       report
+      discard_old_reports
       case $state in
         primary | in_sync) sleep 1 ;;
         *) sleep 0.2 ;;

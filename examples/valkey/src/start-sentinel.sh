@@ -39,4 +39,10 @@ trap 'exit 0' TERM
 until drop_foreign_identity && configuration | cat > sentinel.next; do sleep 5; done
 sync sentinel.next
 mv sentinel.next sentinel.conf
-exec valkey-server sentinel.conf --sentinel --bind "$POD_IP"
+
+# guard.sh restarts Sentinel with SHUTDOWN. After a crash, sh -e ends the container.
+trap 'kill $! || true; wait; exit 0' TERM
+while :; do
+  valkey-server sentinel.conf --sentinel --bind "$POD_IP" &
+  wait $!
+done

@@ -23,7 +23,7 @@ step=0
 reply() {{ case "$step $*" in {cases} esac; }}
 timeout() {{
   while [ "$1" != -h ]; do shift; done; shift
-  case $* in *' set '* | *replicaof* | *client*) (shift; echo "$step $*") >> /tmp/changes ;; esac
+  case $* in *' set '* | *replicaof* | *client* | *shutdown) (shift; echo "$step $*") >> /tmp/changes ;; esac
   reply "$@"
 }}
 addresses() {{ seq -f db-0-%g.db-0-peers.shop.svc 0 {members - 1}; }}
@@ -114,6 +114,17 @@ class Guard(ValkeyTest):
             changes = self.guard(replica(), replica(), sentinel_conf=f"sentinel failover-timeout db {timeout}\n")
             self.assertEqual(changes, expected)
 
+    def test_a_sentinel_with_old_reports_restarts_only_while_the_primary_is_healthy(self) -> None:
+        reports = {"* sentinels db": "flags\nsentinel,master_down\n"}
+        for state, flags, restarts in (
+            (replica() | reports, "master", True),
+            (replica(), "master", False),
+            (replica() | reports, "master,failover_in_progress", False),
+            (replica("down") | reports, "master", False),
+        ):
+            changes = self.guard(replica(), state | {"* primary db": f"flags\n{flags}\n"})
+            self.assertEqual("-p 26379 shutdown" in changes, restarts)
+
 
 class Quorums(ValkeyTest):
     def test_sentinels_quorum_is_a_majority_of_the_members_that_have_joined(self) -> None:
@@ -175,12 +186,12 @@ class Seeding(ValkeyTest):
                 self.assertEqual(self.seed(*notes), expected)
 
     def test_only_a_members_own_sentinel_state_is_used(self) -> None:
-        start = "set -e\n" + self.scripts["start-sentinel.sh"].replace("exec valkey-server", ":")
+        start = "set -e\n" + self.scripts["start-sentinel.sh"].replace("wait $!", "exit")
         for owner, kept in ((ME, True), ("db-0-1.old.shop.svc", True), (host(1, "prod"), False), (OLD, False)):
             with self.subTest(owner):
                 state = f'sentinel announce-ip "{owner}"\nsentinel monitor db {owner} 6379 2\n'
                 self.write("data/sentinel.conf", state + "user note-consent off ~given\n")
-                self.run_script(start)
+                self.run_script(start, "alias valkey-server=:\n")
                 configuration = (self.data / "sentinel.conf").read_text()
                 self.assertEqual("sentinel monitor" in configuration, kept)
                 self.assertNotIn("consent", configuration)

@@ -13,6 +13,8 @@ import tempfile
 import unittest
 
 sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
+import clients
+import network
 import volumes
 from api_server import wait_for
 from cluster import Object
@@ -34,6 +36,19 @@ def quorums(group: Group, pod: Object) -> tuple[int, int]:
 
 def await_status(group: Group, pattern: str) -> str:
     return wait_for(pattern, lambda: re.search(pattern, json.dumps(group.read().get("status"))), PATIENCE, 1)[0]
+
+
+def await_sentinel(group: Group, pod: Object, field: str, pattern: str) -> str:
+    """Returns that field of SENTINEL PRIMARY once it matches. The guard can restart the Sentinel meanwhile."""
+
+    def value() -> str:
+        with contextlib.suppress(clients.valkey.ConnectionError):
+            state = call(group, pod, "SENTINEL", "PRIMARY", "db", port=26379)
+            text = state[state.index(field.encode()) + 1].decode()
+            return text if re.search(pattern, text) else ""
+        return ""
+
+    return wait_for(f"Sentinel's {field} matches {pattern}", value, PATIENCE)
 
 
 class Valkey(unittest.TestCase):
@@ -94,6 +109,28 @@ class Valkey(unittest.TestCase):
             signal_guard(signal)
             wait_for("the guard works again", lambda: priority() == 100, PATIENCE, 1)
             self.group.await_rest()
+
+    def test_a_replica_that_is_cut_off_after_a_failover_starts_no_election(self) -> None:
+        group = self.group
+        former, *others = members = group.members()
+        name, node = former["metadata"]["name"], former["spec"]["nodeName"]
+        self.cluster.tell_nodes("nodes", node, "freeze")
+        for pod in others:
+            await_sentinel(group, pod, "ip", f"^(?!{name})")
+        self.cluster.tell_nodes("nodes", node, "restore")
+        wait_for("the demotion", lambda: call(group, former, "ROLE")[0] == b"slave", PATIENCE)
+        group.await_rest()
+        # The Sentinel that has led the failover has the old reports, and either of the two may have led it.
+        self.cluster.shell(f"kubectl stowage switchover {group.name} -n {group.namespace} --to {name}")
+        group.await_rest()
+        for replica in others:
+            await_sentinel(group, replica, "flags", "^master$")
+            with network.cut([replica], [pod for pod in members if pod is not replica]):
+                self.assertNotIn("failover_in_progress", await_sentinel(group, replica, "flags", "s_down"))
+            wait_for("the replica is back", lambda pod=replica: b"connected" in call(group, pod, "ROLE"), PATIENCE)
+            group.await_rest()
+        states = [state for pod in group.pods() for state in pod["status"]["initContainerStatuses"]]
+        self.assertEqual({state["restartCount"] for state in states}, {0})
 
     def test_one_snapshot_of_a_replica_in_all_volumes(self) -> None:
         primary, replica, _ = self.group.members()
