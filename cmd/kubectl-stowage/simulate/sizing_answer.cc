@@ -184,7 +184,7 @@ Outline outlineOf(const planning::RightSizing& sizing, const Answer& answer) {
         return pool.recommended && !pool.recommended->fits_with_kube_scheduler;
       }))
     outline.lead.emplace_back(
-        "This saving needs Stowage's scheduler. kube-scheduler needs more nodes.");
+        "This saving needs Stowage's scheduler. kube-scheduler can need more nodes.");
   return outline;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <random>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -21,6 +22,8 @@ constexpr std::size_t kMaxNodesOfSmallPool = 30;
 constexpr int kAttemptsInSmallPool = 3;
 // Each decision of a scheduler gets slower as the cluster grows. Above this size it runs only once.
 constexpr std::size_t kMaxPodsToScheduleAgain = 20000;
+constexpr std::size_t kMaxOrders = 32;
+constexpr std::size_t kMaxPodsInAllOrders = 4000;
 constexpr int kLargerCountsForKubeScheduler = 3;
 
 // The name of a static pod ends with that of its node.
@@ -193,8 +196,14 @@ std::optional<PoolTrial::Failure> PoolTrial::findPlacement(const NodeType& type)
 
 PoolTrial::Scheduled PoolTrial::schedule(SizingCluster::Scheduler scheduler) {
   for (Id node = 0; node < new_nodes_.front(); ++node) cluster_.setCordoned(node, true);
+  std::vector<std::vector<Id>> orders{moving_, std::vector(moving_.rbegin(), moving_.rend())};
+  // kube-scheduler spreads pods, so the order decides whether a gap remains for the last ones.
+  std::minstd_rand random(static_cast<unsigned>(moving_.size()));
+  while (scheduler == SizingCluster::Scheduler::kKubeScheduler && orders.size() < kMaxOrders &&
+         orders.size() * moving_.size() < kMaxPodsInAllOrders)
+    std::ranges::shuffle(orders.emplace_back(moving_), random);
   Scheduled result;
-  for (const std::vector<Id>& order : {moving_, std::vector(moving_.rbegin(), moving_.rend())}) {
+  for (const std::vector<Id>& order : orders) {
     result.pending = cluster_.schedule(order, scheduler);
     result.overfills |= !moving_.empty() && std::ranges::any_of(new_nodes_, [&](Id node) {
       return cluster_.nodes()[node].unused.memory < 0;
@@ -233,7 +242,6 @@ std::optional<PoolTrial::Failure> PoolTrial::run(const NodeType& type, std::size
   return std::nullopt;
 }
 
-// kube-scheduler spreads pods, which can leave no gap that is large enough for the last ones.
 std::optional<std::size_t> PoolTrial::countForKubeScheduler(const NodeType& type, std::size_t count,
                                                             Method method) {
   for (int attempt = 0; attempt <= kLargerCountsForKubeScheduler &&

@@ -162,6 +162,18 @@ TEST_F(RightSize, SaysHowManyNodesKubeSchedulerNeeds) {
   EXPECT_EQ(advice().nodes_with_kube_scheduler, 4U);
 }
 
+TEST_F(RightSize, KubeSchedulerMustSucceedInManyOrdersOfThePods) {
+  options_.relax.headroom = true;
+  offer("m5.xlarge,4,16,0.2");
+  for (const char* name : {"a", "c"}) {
+    add(pod(name, name).cpu("1"));
+    add(pod(std::string(name) + "2", name).cpu("1"));
+  }
+  add(pod("b", "b").cpu("2500m"));
+  EXPECT_EQ(advice().shape.nodes, 2U);
+  EXPECT_EQ(advice().nodes_with_kube_scheduler, 3U);
+}
+
 TEST_F(RightSize, ComparesNamedTypesOfOtherSeriesButNotOfOtherArchitectures) {
   offer("c99.xlarge,4,8,0.1\nc99g.xlarge,4,8,0.05\nc7a.medium,1,8,0.01");
   EXPECT_THAT(all().notes, Contains(HasSubstr("--instance-types")));
