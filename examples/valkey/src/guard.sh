@@ -1,9 +1,8 @@
 #!/bin/sh
-# Runs beside the server, keeps the quorums up to date, and closes three gaps of Sentinel:
+# Runs beside the server, keeps the quorums up to date, and closes two gaps of Sentinel:
 # - Sentinel promotes replicas that have missed writes. Such a replica gets the priority 0, which means "never".
 # - A primary that returns during its failover gets writes acknowledged by the replicas that still follow it.
 #   So a replica detaches from a silent primary, and stays away until the Sentinels have decided.
-# - A Sentinel that is cut off can start a failover alone. See discard_old_reports.
 # shellcheck source=examples/valkey/src/functions.sh
 . /recipe/functions.sh
 # shellcheck source=examples/valkey/src/quorums.sh
@@ -129,16 +128,6 @@ end_preference() {
 # The switchover hook shortens this timeout for a moment, and can be killed before it restores it.
 restore_failover_timeout() { [ "$failover_timeout" != 1 ] || sentinel "$POD_IP" set db failover-timeout 15000 > /dev/null; }
 
-# Sentinel keeps the others' reports that a primary is down, even after the failover. If this replica were cut off later, its Sentinel
-# would count them, start an election, and promote the replica when the link returns. Only a restart discards the reports and nothing else.
-discard_old_reports() {
-  [ $state = in_sync ] || [ $state = behind ] || return 0
-  sentinel "$POD_IP" sentinels db 2>/dev/null | grep -q master_down || return 0
-  [ "$(sentinel "$POD_IP" primary db | field flags)" = master ] && sentinel "$POD_IP" flushconfig > /dev/null || return 0
-  echo "guard: restarting Sentinel, which still has reports of an earlier outage"
-  server "$POD_IP" -p 26379 shutdown
-}
-
 adjust_quorums() {
   [ -n "$sentinel_quorum" ] || return 0
   adjust_sentinel_quorum $((other_sentinels + 1)) "$sentinel_quorum" "$uptime"
@@ -178,7 +167,6 @@ while :; do
   follow_sentinel
   adjust_quorums
   report
-  discard_old_reports
   case $state in
     primary | in_sync) sleep 1 ;;
     *) sleep 0.2 ;;

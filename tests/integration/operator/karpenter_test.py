@@ -93,6 +93,7 @@ def fatal_domains(shards: list[list[str]]) -> set[str]:
 
 class BesideKarpenter(unittest.TestCase):
     def setUp(self):
+        self.launched_zones: dict[str, list[list[str]]] = {}
         run(TOOLS, "build", "karpenter")
         self.plane = plane = self.enterContext(ControlPlane("--no-node-taints"))
         plane.start_controllers("disruption", "statefulset", "garbage-collector", "pod-garbage-collector")
@@ -189,17 +190,23 @@ class BesideKarpenter(unittest.TestCase):
             if name.startswith(CONTROL):
                 continue
             with self.subTest(stage, group=name):
-                self.assertEqual(len(set(members)), len(members))
+                self.assertEqual([len(set(shard)) for shard in by_shard], [replicas] * shards)
                 if replicas > 2 or not name.startswith("default"):
+                    self.assertEqual(len(set(members)), len(members))
                     self.assertEqual(fatal_domains(zones), set())
                 else:
-                    self.check_pairs(name, zones)
+                    self.check_pairs(name, members, zones)
 
-    def check_pairs(self, name: str, zones: list[list[str]]) -> None:
+    def check_pairs(self, name: str, members: list[str], zones: list[list[str]]) -> None:
         """The nodes are spread like those of the control. But kube-scheduler gives a pod the first node that is ready,
         so a pair can share a zone, in the control too. The group must then say so.
         """
-        self.assertEqual(sorted(zone for pair in zones for zone in pair), list("aabbcc"))
+        launched = self.launched_zones.setdefault(name, zones)
+        if zones is launched or len({first for first, _ in launched}) == len(launched):
+            self.assertEqual(len(set(members)), len(members))
+            self.assertEqual(sorted(zone for pair in zones for zone in pair), list("aabbcc"))
+        # If the same ordinal is twice in one zone, Karpenter can evict it for a node in the cheaper zone.
+        self.assertLessEqual(fatal_domains(zones), fatal_domains(launched))
         reason = "Skewed" if fatal_domains(zones) else "Satisfied"
         self.plane.kubectl(
             "wait", f"sfg/{name}", f'--for=jsonpath={{.status.conditions[?(@.type=="Spread")].reason}}={reason}'
