@@ -184,10 +184,20 @@ data:
       fi
     }
 
+    # Prints sentinel.conf with the primary that watch-sentinel.sh has found, if any.
+    # Without DNS, Sentinel saves the primary's name for each replica, and then refuses to start with these duplicates.
+    repaired_state() {
+      monitored=$(setting sentinel.conf 'monitor db')
+      actual=$(grep -s . "/tmp/primary-of-epoch-$(setting sentinel.conf 'config-epoch db')" || echo "$monitored")
+      sed "/^sentinel known-replica /d; s/^\(sentinel monitor db\) [^ ]*/\1 $actual/" sentinel.conf
+      { grep '^sentinel known-replica ' sentinel.conf || true; echo "sentinel known-replica db $monitored 6379"; } |
+        sed "/ db $actual /d" | sort -u
+    }
+
     configuration() {
       if [ -s sentinel.conf ]; then
         # The passwords may have changed since the last start.
-        sed -E "/^(requirepass|user default|user note-[a-z]+|sentinel auth-pass) /d; s/\.[^ .]+\.[^ .]+\.svc/.$domain/" sentinel.conf
+        repaired_state | sed -E "/^(requirepass|user default|user note-[a-z]+|sentinel auth-pass) /d; s/\.[^ .]+\.[^ .]+\.svc/.$domain/"
         ! grep -q '^sentinel monitor' sentinel.conf || echo "sentinel auth-pass db $VALKEYCLI_AUTH"
       else
         echo "sentinel myid $(echo "$me" | sha1sum | cut -c1-40)"
@@ -200,17 +210,82 @@ data:
       grep -s '^user note-id ' sentinel.conf || echo "user note-id off ~$(head -c 16 /dev/urandom | sha1sum | cut -c1-32)"
     }
 
+    save() { "$1" | cat > sentinel.next && sync sentinel.next && mv sentinel.next sentinel.conf; }
+
     # A sidecar that exits would keep the agent from starting, and so from reporting a full volume.
     trap 'exit 0' TERM
-    until drop_foreign_identity && configuration | cat > sentinel.next; do sleep 5; done
-    sync sentinel.next
-    mv sentinel.next sentinel.conf
+    until drop_foreign_identity && save configuration; do sleep 5; done
 
-    # guard.sh restarts Sentinel with SHUTDOWN. After a crash, sh -e ends the container.
-    trap 'kill $! || true; wait; exit 0' TERM
+    sh /recipe/watch-sentinel.sh &
+    # watch-sentinel.sh restarts Sentinel with SHUTDOWN. After a crash, sh -e ends the container.
+    trap 'kill $! || true; wait $!; exit 0' TERM
     while :; do
       valkey-server sentinel.conf --sentinel --bind "$POD_IP" &
       wait $!
+      save repaired_state || true
+    done
+  watch-sentinel.sh: |
+    # Runs beside Sentinel, and restarts it when a failover has left it in a state that can lose writes:
+    # - It keeps the others' reports that the primary is down. When it is cut off later, it counts them, starts an election alone,
+    #   and promotes its own replica as soon as the link returns.
+    # - If it cannot resolve the new primary's name, it takes the new epoch but keeps the former primary for good.
+    #   It then demotes the new primary, or starts a failover while that one takes writes.
+    . /recipe/functions.sh
+    last_epoch='' last_primary='' agreed=''
+
+    # restart REASON [PRIMARY] relies on start-sentinel.sh, which starts Sentinel again with the saved state and that primary.
+    restart() {
+      sentinel "$POD_IP" flushconfig > /dev/null || return
+      echo "watch-sentinel: restarting Sentinel, because $1"
+      [ -z "${2:-}" ] || echo "$2" > "/tmp/primary-of-epoch-$own_epoch"
+      server "$POD_IP" -p 26379 shutdown
+    }
+
+    # The primary's Sentinel cannot be cut off from its server, so it keeps serving clients until that server is a replica.
+    has_old_reports() {
+      sentinel "$POD_IP" sentinels db 2>/dev/null | grep -q master_down &&
+        [ "$(server "$POD_IP" role 2>/dev/null | field slave)" = "$primary" ] &&
+        [ "$(sentinel "$POD_IP" primary db | field flags)" = master ]
+    }
+
+    # Without DNS nobody can be asked. A restarted Sentinel then reaches no server either, so it does no harm.
+    may_have_missed_switch() {
+      [ "$primary" = "$last_primary" ] && [ "$own_epoch" != "$last_epoch" ] && ! timeout 1 getent ahosts "$domain" > /dev/null
+    }
+
+    # Succeeds if that member has replaced the primary that this Sentinel names.
+    has_taken_over() {
+      theirs=$(server "$1" info replication 2>/dev/null) ours=$(server "$primary" info replication 2>/dev/null)
+      case $theirs in *role:master*) ;; *) return 1 ;; esac
+      case $ours in
+        *role:slave*) ;;
+        # A promoted replica remembers the id of the history that it continues.
+        *role:master*) echo "$theirs" | grep -qF "master_replid2:$(echo "$ours" | sed -n 's/^master_replid://p')" ;;
+        *) [ "$primary_health" != healthy ] ;;
+      esac
+    }
+
+    # Each epoch has one primary. The others are asked only until all of them agree.
+    compare_with_others() {
+      opinions=$(ask_all opinion)
+      [ "$(echo "$opinions" | newest | cut -d' ' -f1)" = "$own_epoch" ] || return 0
+      echo "$opinions" | grep -qv "^$own_epoch [0-9]* $primary " || agreed="$own_epoch $primary"
+      rival=$(echo "$opinions" | grep "^$own_epoch " | cut -d' ' -f3 | grep -vxF "$primary" | head -n 1)
+      [ -z "$rival" ] || ! has_taken_over "$rival" || restart "it has missed the switch to ${rival%%.*}" "$rival"
+    }
+
+    while :; do
+      read -r own_epoch _ primary primary_health _ <<END
+    $(opinion "$POD_IP")
+    END
+      if [ -n "$primary" ]; then
+        if may_have_missed_switch; then restart "DNS has failed during a failover"
+        elif has_old_reports; then restart "it still has reports of an earlier outage"
+        elif [ "$agreed" != "$own_epoch $primary" ]; then compare_with_others
+        fi
+        last_epoch=$own_epoch last_primary=$primary
+      fi
+      sleep 1
     done
   start-valkey.sh: |
     # Finds out which member is the primary, and starts the server when that cannot destroy data.
@@ -432,11 +507,10 @@ data:
       fi
     )
   guard.sh: |
-    # Runs beside the server, keeps the quorums up to date, and closes three gaps of Sentinel:
+    # Runs beside the server, keeps the quorums up to date, and closes two gaps of Sentinel:
     # - Sentinel promotes replicas that have missed writes. Such a replica gets the priority 0, which means "never".
     # - A primary that returns during its failover gets writes acknowledged by the replicas that still follow it.
     #   So a replica detaches from a silent primary, and stays away until the Sentinels have decided.
-    # - A Sentinel that is cut off can start a failover alone. See discard_old_reports.
     . /recipe/functions.sh
     . /recipe/quorums.sh
     following=$1 state=starting priority=0 attached=no uptime=0
@@ -490,7 +564,8 @@ data:
       opinions=$(ask_all opinion)
       latest=$(echo "$opinions" | newest)
       case $opinions in *" $1 doubted "*) return 1 ;; esac
-      case $latest in *" $1 "*) ;; *) return 1 ;; esac
+      # Sentinels can name different primaries for one epoch until watch-sentinel.sh has corrected them.
+      [ "$(echo "$opinions" | grep "^${latest%% *} " | cut -d' ' -f3 | sort -u)" = "$1" ] || return
       # A Sentinel that cannot be reached may have won this member's vote, and promoted a replica.
       [ "$priority" = 0 ] || [ "$vote" = "$settled_vote" ] || [ "$vote" -le "${latest%% *}" ] || [ "$(count silent "$opinions")" = 0 ]
     }
@@ -560,16 +635,6 @@ data:
     # The switchover hook shortens this timeout for a moment, and can be killed before it restores it.
     restore_failover_timeout() { [ "$failover_timeout" != 1 ] || sentinel "$POD_IP" set db failover-timeout 15000 > /dev/null; }
 
-    # Sentinel keeps the others' reports that a primary is down, even after the failover. If this replica were cut off later, its Sentinel
-    # would count them, start an election, and promote the replica when the link returns. Only a restart discards the reports and nothing else.
-    discard_old_reports() {
-      [ $state = in_sync ] || [ $state = behind ] || return 0
-      sentinel "$POD_IP" sentinels db 2>/dev/null | grep -q master_down || return 0
-      [ "$(sentinel "$POD_IP" primary db | field flags)" = master ] && sentinel "$POD_IP" flushconfig > /dev/null || return 0
-      echo "guard: restarting Sentinel, which still has reports of an earlier outage"
-      server "$POD_IP" -p 26379 shutdown
-    }
-
     adjust_quorums() {
       [ -n "$sentinel_quorum" ] || return 0
       adjust_sentinel_quorum $((other_sentinels + 1)) "$sentinel_quorum" "$uptime"
@@ -609,7 +674,6 @@ data:
       follow_sentinel
       adjust_quorums
       report
-      discard_old_reports
       case $state in
         primary | in_sync) sleep 1 ;;
         *) sleep 0.2 ;;

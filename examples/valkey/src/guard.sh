@@ -58,7 +58,8 @@ confirmed() {
   opinions=$(ask_all opinion)
   latest=$(echo "$opinions" | newest)
   case $opinions in *" $1 doubted "*) return 1 ;; esac
-  case $latest in *" $1 "*) ;; *) return 1 ;; esac
+  # Sentinels can name different primaries for one epoch until watch-sentinel.sh has corrected them.
+  [ "$(echo "$opinions" | grep "^${latest%% *} " | cut -d' ' -f3 | sort -u)" = "$1" ] || return
   # A Sentinel that cannot be reached may have won this member's vote, and promoted a replica.
   [ "$priority" = 0 ] || [ "$vote" = "$settled_vote" ] || [ "$vote" -le "${latest%% *}" ] || [ "$(count silent "$opinions")" = 0 ]
 }

@@ -11,6 +11,7 @@ import subprocess
 import tempfile
 import threading
 import time
+from collections.abc import Iterator
 from typing import Any
 
 from api_server import CONTROLPLANE, ROOT, Api, ControlPlane, run, wait_for
@@ -189,6 +190,19 @@ class Cluster:
         """The name and the folder of the claim's volume."""
         name = self.get(f"/api/v1/namespaces/{namespace}/persistentvolumeclaims/{claim}")["spec"]["volumeName"]
         return name, pathlib.Path(self.get(f"/api/v1/persistentvolumes/{name}")["spec"]["hostPath"]["path"])
+
+    @contextlib.contextmanager
+    def without_dns(self, namespace: str) -> Iterator[None]:
+        """The pods of the namespace can resolve no names meanwhile."""
+        (file,) = self.folder.glob(f"nodes/*/{namespace}/nsswitch.conf")
+        usual, draft = file.read_text(), file.with_suffix(".new")
+        draft.write_text(usual.replace("hosts: files", "hosts: none"))
+        draft.rename(file)
+        try:
+            yield
+        finally:
+            draft.write_text(usual)
+            draft.rename(file)
 
     def get(self, path: str) -> Object:
         with self.lock:

@@ -23,7 +23,7 @@ step=0
 reply() {{ case "$step $*" in {cases} esac; }}
 timeout() {{
   while [ "$1" != -h ]; do shift; done; shift
-  case $* in *' set '* | *replicaof* | *client* | *shutdown) (shift; echo "$step $*") >> /tmp/changes ;; esac
+  case $* in *' set '* | *replicaof* | *client*) (shift; echo "$step $*") >> /tmp/changes ;; esac
   reply "$@"
 }}
 addresses() {{ seq -f db-0-%g.db-0-peers.shop.svc 0 {members - 1}; }}
@@ -35,9 +35,11 @@ sleep() {{
 """
 
 
-def sentinels(primary: str, flags: str = "master", known: int = 3, quorum: int = 2, at: str = "*") -> Replies:
+def sentinels(
+    primary: str, flags: str = "master", known: int = 3, quorum: int = 2, at: str = "*", epoch: int = 0
+) -> Replies:
     words = (
-        f"ip {primary} flags {flags} config-epoch {int(primary != OLD)} num-other-sentinels {known - 1} "
+        f"ip {primary} flags {flags} config-epoch {epoch or int(primary != OLD)} num-other-sentinels {known - 1} "
         f"quorum {quorum} named {primary} 6379 "
     )
     return {f"{at} -p 26379": words.replace(" ", "\n")}
@@ -67,6 +69,12 @@ class ValkeyTest(ScriptTest):
         self.log = self.run_script(f"sh /recipe/guard.sh {OLD}", servers(*steps, members=members))
         changes = [line.split(" ", 1) for line in (self.root / "tmp/changes").read_text().splitlines()]
         return [change.removeprefix("config set ").strip() for step, change in changes if int(step) == len(steps) - 1]
+
+    def start_sentinel(self) -> None:
+        """Runs the start script until it has written the configuration."""
+        self.run_script(
+            "set -e\n" + self.scripts["start-sentinel.sh"].replace("sh /recipe/watch-sentinel.sh &", "exit")
+        )
 
 
 class Guard(ValkeyTest):
@@ -114,16 +122,65 @@ class Guard(ValkeyTest):
             changes = self.guard(replica(), replica(), sentinel_conf=f"sentinel failover-timeout db {timeout}\n")
             self.assertEqual(changes, expected)
 
-    def test_a_sentinel_with_old_reports_restarts_only_while_the_primary_is_healthy(self) -> None:
-        reports = {"* sentinels db": "flags\nsentinel,master_down\n"}
-        for state, flags, restarts in (
-            (replica() | reports, "master", True),
-            (replica(), "master", False),
-            (replica() | reports, "master,failover_in_progress", False),
-            (replica("down") | reports, "master", False),
+    def test_a_replica_follows_no_primary_that_a_sentinel_of_the_same_epoch_disputes(self) -> None:
+        disputed = replica("down") | sentinels(NEW) | leading(NEW) | sentinels(OLD, at=OLD, epoch=1)
+        self.assertEqual(self.guard(disputed, disputed), [])
+
+
+class WatchedSentinel(ValkeyTest):
+    def restarts(self, *steps: Replies, has_dns: bool = True) -> str:
+        """Returns the reasons of all restarts."""
+        lookup = f'timeout() {{ if [ "$2" = getent ]; then {str(has_dns).lower()}; else scripted "$@"; fi; }}\n'
+        scripted = servers(*steps).replace("timeout()", "scripted()")
+        log = self.run_script("sh /recipe/watch-sentinel.sh", scripted + lookup)
+        return log.replace("watch-sentinel: restarting Sentinel, because ", "")
+
+    def start(self, *lines: str) -> list[str]:
+        """Returns the primary and the replicas with which Sentinel starts from that state."""
+        state = (f'sentinel announce-ip "{ME}"', *(f"sentinel {line}" for line in lines))
+        self.write("data/sentinel.conf", "\n".join(state) + "\n")
+        self.start_sentinel()
+        saved = (self.data / "sentinel.conf").read_text().splitlines()
+        return [line.removeprefix("sentinel ") for line in saved if " 6379" in line]
+
+    def test_old_reports_are_discarded_only_while_the_server_follows_a_healthy_primary(self) -> None:
+        for reports, follows, flags, expected in (
+            ("sentinel,master_down", OLD, "master", "it still has reports of an earlier outage"),
+            ("sentinel", OLD, "master", ""),
+            ("sentinel,master_down", NEW, "master", ""),
+            ("sentinel,master_down", OLD, "master,failover_in_progress", ""),
         ):
-            changes = self.guard(replica(), state | {"* primary db": f"flags\n{flags}\n"})
-            self.assertEqual("-p 26379 shutdown" in changes, restarts)
+            state = {"* sentinels db": reports, "* role": f"slave\n{follows}\n", "* primary db": f"flags\n{flags}\n"}
+            self.assertEqual(self.restarts(sentinels(OLD) | state), expected)
+
+    def test_a_missed_switch_is_corrected_only_if_the_other_primary_has_taken_over(self) -> None:
+        promoted = "role:master\r\nmaster_replid:b\r\nmaster_replid2:a\r\n"
+        for ours, theirs, flags, corrects in (
+            ("role:slave\r\n", promoted, "master", True),
+            ("role:master\r\nmaster_replid:a\r\n", promoted, "master", True),
+            ("", promoted, "s_down,master", True),
+            ("", promoted, "master", False),
+            ("role:master\r\nmaster_replid:c\r\nmaster_replid2:b\r\n", promoted, "s_down,master", False),
+            ("", "role:slave\r\n", "s_down,master", False),
+        ):
+            with self.subTest(ours=ours, theirs=theirs, flags=flags):
+                self.write("tmp/primary-of-epoch-1", "")
+                state = sentinels(NEW) | sentinels(OLD, flags, at=ME, epoch=1)
+                log = self.restarts(state | {f"{OLD} info *": ours, f"{NEW} info *": theirs})
+                self.assertEqual(log, "it has missed the switch to db-0-2" if corrects else "")
+                saved = self.start(f"monitor db {OLD} 6379 2", "config-epoch db 1", f"known-replica db {NEW} 6379")
+                primary, other = (NEW, OLD) if corrects else (OLD, NEW)
+                self.assertEqual(saved, [f"monitor db {primary} 6379 2", f"known-replica db {other} 6379"])
+
+    def test_a_new_epoch_without_a_new_primary_causes_one_restart_while_dns_fails(self) -> None:
+        before, after = sentinels(OLD), sentinels(OLD, epoch=1)
+        self.assertEqual(self.restarts(before, after, after, has_dns=False), "DNS has failed during a failover")
+        self.assertEqual(self.restarts(before, after), "")
+        self.assertEqual(self.restarts(before, sentinels(NEW), has_dns=False), "")
+
+    def test_the_replicas_that_sentinel_has_saved_without_dns_are_removed(self) -> None:
+        replicas = [f"known-replica db {name} 6379" for name in (OLD, OLD, NEW, NEW)]
+        self.assertEqual(self.start(f"monitor db {OLD} 6379 2", *replicas), [f"monitor db {OLD} 6379 2", replicas[-1]])
 
 
 class Quorums(ValkeyTest):
@@ -186,12 +243,11 @@ class Seeding(ValkeyTest):
                 self.assertEqual(self.seed(*notes), expected)
 
     def test_only_a_members_own_sentinel_state_is_used(self) -> None:
-        start = "set -e\n" + self.scripts["start-sentinel.sh"].replace("wait $!", "exit")
         for owner, kept in ((ME, True), ("db-0-1.old.shop.svc", True), (host(1, "prod"), False), (OLD, False)):
             with self.subTest(owner):
                 state = f'sentinel announce-ip "{owner}"\nsentinel monitor db {owner} 6379 2\n'
                 self.write("data/sentinel.conf", state + "user note-consent off ~given\n")
-                self.run_script(start, "alias valkey-server=:\n")
+                self.start_sentinel()
                 configuration = (self.data / "sentinel.conf").read_text()
                 self.assertEqual("sentinel monitor" in configuration, kept)
                 self.assertNotIn("consent", configuration)

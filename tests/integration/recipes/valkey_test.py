@@ -4,6 +4,7 @@
 tests/integration/recipes/valkey_test.py BUILD [unittest's arguments]
 """
 
+import concurrent.futures
 import contextlib
 import json
 import pathlib
@@ -11,6 +12,7 @@ import re
 import sys
 import tempfile
 import unittest
+from collections.abc import Callable
 
 sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
 import clients
@@ -49,6 +51,31 @@ def await_sentinel(group: Group, pod: Object, field: str, pattern: str) -> str:
         return ""
 
     return wait_for(f"Sentinel's {field} matches {pattern}", value, PATIENCE)
+
+
+def is_replica(group: Group, pod: Object) -> bool:
+    """Sentinel disconnects the clients of a server whose role it changes."""
+    with contextlib.suppress(clients.valkey.ConnectionError):
+        return call(group, pod, "ROLE")[0] == b"slave"
+    return False
+
+
+def await_agreement(group: Group) -> None:
+    """Waits until all Sentinels name the one primary, and both replicas follow it."""
+
+    def agree() -> bool:
+        pods = group.pods()
+        named = {await_sentinel(group, pod, "ip", ".").split(".")[0] for pod in pods}
+        roles = {pod["metadata"]["name"]: call(group, pod, "ROLE") for pod in pods}
+        return named == {name for name, role in roles.items() if b"connected" not in role} and len(named) == 1
+
+    wait_for("the Sentinels agree with the servers", agree, PATIENCE, 0.5)
+    group.await_rest()
+
+
+def await_epoch(group: Group, pods: list[Object], epoch: int) -> None:
+    for pod in pods:
+        await_sentinel(group, pod, "config-epoch", f"^{epoch}$")
 
 
 class Valkey(unittest.TestCase):
@@ -118,7 +145,7 @@ class Valkey(unittest.TestCase):
         for pod in others:
             await_sentinel(group, pod, "ip", f"^(?!{name})")
         self.cluster.tell_nodes("nodes", node, "restore")
-        wait_for("the demotion", lambda: call(group, former, "ROLE")[0] == b"slave", PATIENCE)
+        wait_for("the demotion", lambda: is_replica(group, former), PATIENCE)
         group.await_rest()
         # The Sentinel that has led the failover has the old reports, and either of the two may have led it.
         self.cluster.shell(f"kubectl stowage switchover {group.name} -n {group.namespace} --to {name}")
@@ -131,6 +158,48 @@ class Valkey(unittest.TestCase):
             group.await_rest()
         states = [state for pod in group.pods() for state in pod["status"]["initContainerStatuses"]]
         self.assertEqual({state["restartCount"] for state in states}, {0})
+
+    def assert_one_failover_without_loss(self, fault: Callable[[Object, list[Object], int], None]) -> None:
+        """The fault gets the primary, the replicas and the epoch of the failover."""
+        primary, *replicas = self.group.members()
+        epoch = int(await_sentinel(self.group, primary, "config-epoch", ".")) + 1
+        with clients_of(self.group) as writers:
+            fault(primary, replicas, epoch)
+            await_agreement(self.group)
+        self.assertEqual([writer.lost() for writer in writers], [[], []])
+        self.assertEqual(await_sentinel(self.group, primary, "config-epoch", "."), str(epoch))
+
+    def test_dns_fails_during_a_switchover(self) -> None:
+        def fault(primary: Object, replicas: list[Object], epoch: int) -> None:
+            command = f"kubectl stowage switchover {self.group.name} -n {self.group.namespace}"
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                switchover = pool.submit(self.cluster.shell, command)
+                wait_for("the demotion", lambda: is_replica(self.group, primary), PATIENCE, 0.02)
+                with self.cluster.without_dns(self.group.namespace):
+                    await_epoch(self.group, [primary, *replicas], epoch)
+                switchover.result()
+
+        self.assert_one_failover_without_loss(fault)
+
+    def test_dns_fails_together_with_the_primary(self) -> None:
+        def fault(primary: Object, replicas: list[Object], epoch: int) -> None:
+            with self.cluster.without_dns(self.group.namespace):
+                self.cluster.tell_nodes("nodes", primary["spec"]["nodeName"], "freeze")
+                await_epoch(self.group, replicas, epoch)
+            self.cluster.tell_nodes("nodes", primary["spec"]["nodeName"], "restore")
+
+        self.assert_one_failover_without_loss(fault)
+
+    def test_a_sentinel_starts_from_the_state_that_it_has_saved_without_dns(self) -> None:
+        replica = self.group.members()[-1]
+        with self.cluster.without_dns(self.group.namespace):
+            for _ in range(2):
+                await_sentinel(self.group, replica, "ip", ".")
+                call(self.group, replica, "SENTINEL", "FLUSHCONFIG", port=26379)
+                with contextlib.suppress(clients.valkey.ConnectionError):
+                    call(self.group, replica, "SHUTDOWN", port=26379)
+        await_sentinel(self.group, replica, "num-slaves", "^2$")
+        await_agreement(self.group)
 
     def test_one_snapshot_of_a_replica_in_all_volumes(self) -> None:
         primary, replica, _ = self.group.members()
