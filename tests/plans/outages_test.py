@@ -117,7 +117,11 @@ class RandomClusters(Savings):
         if lost or named["waitAfterDrain"]:
             preview = self.call(*shlex.split(action["command"])[2:], columns="")
             self.assertEqual([name for name in lost if name.split()[1] not in preview], [])
-            self.assertTrue(not named["waitAfterDrain"] or "wait until the pods are ready" in preview)
+            if named["waitAfterDrain"]:
+                # If all nodes with pods have one that starts first, their drains and waits follow in a second answer.
+                drained, empty = (set(re.findall(line, preview)) for line in (r"  kubectl drain (\S+)", r"(\S+) +0\n"))
+                drains_later = "run this command again" in preview and drained <= empty
+                self.assertTrue(drains_later or "wait until the pods are ready" in preview)
 
     def judge(self, action: dict, items: Items) -> None:
         named = collections.defaultdict(set, {key: set(names) for key, names in action["affected"].items()})
