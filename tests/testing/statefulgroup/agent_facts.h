@@ -21,10 +21,13 @@ inline bool saysItLeads(const Json& pod) {
          "leader";
 }
 
-inline int termOf(const Json& pod) {
-  if (pod.contains(kReportedRole)) return pod[kReportedRole]["term"].get<int>();
+inline int recordedTermOf(const Json& pod) {
   const std::string term = noteOn(pod, "stowage.dev/role-term");
   return term.empty() ? 0 : std::stoi(term);
+}
+
+inline int termOf(const Json& pod) {
+  return pod.contains(kReportedRole) ? pod[kReportedRole]["term"].get<int>() : recordedTermOf(pod);
 }
 
 // The operator cannot know the role or the term of a member that no role probe has ever reached.

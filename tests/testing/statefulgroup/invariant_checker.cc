@@ -104,8 +104,9 @@ bool isTrue(const Json& group, const char* type) {
 }
 
 bool knowsNewestTermAlone(const std::string& pod, const SimulatedCluster& cluster) {
-  if (wasNeverProbed(*cluster.find(Resource::kPods, pod))) return false;
-  const int term = termOf(*cluster.find(Resource::kPods, pod));
+  // A member that is cut off cannot report a term that began after the last probe.
+  const Json& object = *cluster.find(Resource::kPods, pod);
+  const int term = object.contains(kCutOff) ? recordedTermOf(object) : termOf(object);
   const auto others = podsOf(placeOf(pod).first, cluster);
   return term > 0 && std::none_of(others.begin(), others.end(), [&](const std::string& other) {
            return other != pod && termOf(*cluster.find(Resource::kPods, other)) >= term;

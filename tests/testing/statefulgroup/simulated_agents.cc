@@ -59,6 +59,9 @@ void SimulatedAgents::update() {
   std::erase_if(agents_, [&](const auto& entry) {
     return runningPod(*cluster_, entry.first, entry.second.uid) == nullptr;
   });
+  std::erase_if(leaving, [&](const std::string& pod) {
+    return !members.contains(pod) && cluster_->find(statefulgroup::Resource::kPods, pod) == nullptr;
+  });
   for (auto& [pod, agent] : agents_) {
     const std::string containers =
         containersOf(*cluster_->find(statefulgroup::Resource::kPods, pod));

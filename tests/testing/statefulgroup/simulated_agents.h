@@ -58,8 +58,8 @@ class SimulatedAgents {
   std::set<std::string> members;
   // The shards in which removeShard has started, and that no `join` hook has added again since.
   std::set<int> emptied_shards;
-  // The members whose `leave` has started, and that have not joined since. Like a check that all
-  // members are normal, their `pre-disruption` fails.
+  // The members whose `leave` has started, and that have neither joined since nor been removed.
+  // Like a check that all members are normal, their `pre-disruption` fails.
   std::set<std::string> leaving;
 
  private:

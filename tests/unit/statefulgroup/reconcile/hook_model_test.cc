@@ -29,6 +29,7 @@ class HookModel : public ::testing::Test {
             {kUnreachableNode, "(timed out)"},
             {kUnreachableNode, "does not answer"},
             {kUnreachableNode, "is not ready"},
+            {kUnreachableNode, "if the node is off"},
             {kUnreadyPod, "is not ready"},
             {kUnreadyPod, "no available member"},
             {kUnreadyPod, "(timed out)"},
