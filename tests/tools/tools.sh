@@ -72,6 +72,8 @@ module_folder() {
 compile() {
   local folder
   local -a flags=(-mod=readonly -tags "$tags")
+  # The next tool may not compile with this one's version of Go.
+  local -x GOTOOLCHAIN="${GOTOOLCHAIN:-}"
   require_go_for_module
   folder="$(module_folder)"
   # Disable optimisation for these tools, because they take far longer to compile than to run.
