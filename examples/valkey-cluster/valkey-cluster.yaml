@@ -22,8 +22,12 @@ data:
     ids() { ask "$1" cluster nodes | sed -n "/$2/s/ .*//p"; }
     # forget ADDRESS TEXT [ID-TO-KEEP] removes these nodes from the cluster.
     forget() { for id in $(ids "$1" "$2"); do [[ $id == "${3:-}" ]] || ask "$1" cluster forget "$id"; done; }
-    # valkey-cli can hang if two shards move slots at once. After the timeout, the next call of the hook continues.
-    move_slots() { timeout 30 valkey-cli --cluster "$@" --cluster-yes --cluster-use-atomic-slot-migration 2>&1 | tr -d '#' | sed -nE '$p;$!{/WARNING|ERR/p}'; }
+    move_slots() {
+      # valkey-cli counts a member twice during a handshake with it, and then moves the wrong slots or hangs.
+      for _ in {1..50}; do [[ $(ask "$POD_IP" cluster nodes) == *handshake* ]] || break; sleep 0.1; done
+      # It can also hang if two shards move slots at once. After the timeout, the next call of the hook continues.
+      timeout 30 valkey-cli --cluster "$@" --cluster-yes --cluster-use-atomic-slot-migration 2>&1 | tr -d '#' | sed -nE '$p;$!{/WARNING|ERR/p}'
+    }
 
     # Records that this replica has all of its primary's data on its volume now.
     note_sync() {

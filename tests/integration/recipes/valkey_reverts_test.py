@@ -116,15 +116,32 @@ class CurrentAgent(unittest.TestCase):
 
     def test_a_shard_returns_with_a_member_that_had_no_pod_during_its_removal(self) -> None:
         def remove_and_add() -> None:
-            nodes = self.cluster.nodes(self.group.pool)
-            self.cluster.kubectl("cordon", *nodes)
+            # Cordoning would start a switchover to the replica that is about to be deleted.
+            nodes, taint = self.cluster.nodes(self.group.pool), "example.com/full:NoSchedule"
+            self.cluster.kubectl("taint", "nodes", *nodes, taint)
             self.cluster.kubectl("delete", "pod", "-n", self.group.namespace, self.members(3)[1]["metadata"]["name"])
             self.group.set_shards(3)
-            self.cluster.kubectl("uncordon", *nodes)
+            self.cluster.kubectl("taint", "nodes", *nodes, f"{taint}-")
             self.group.set_shards(4)
 
         self.group.set_shards(4)
         self.assertEqual(self.under_writes("a removal without the replica", remove_and_add), [])
+
+    def test_a_repeated_join_succeeds_although_its_handshakes_are_slow(self) -> None:
+        self.group.set_shards(4)
+        primary, replica = self.members(3)
+        name, owners = replica["metadata"]["name"], slot_owners(primary)
+        others = " ".join(self.members(shard)[0]["status"]["podIP"] for shard in range(3))
+        variables = {"NEW_SHARD": "true", "SHARD": 3, "DESIRED_SHARDS": 4, "OTHER_SHARD_IPS": others}
+        variables |= {"LEADER_IP": primary["status"]["podIP"], "HOST": f"{name}."}
+        # The server then completes handshakes only once a second.
+        call(replica, "CONFIG", "SET", "hz", 1)
+        self.addCleanup(call, replica, "CONFIG", "SET", "hz", 10)
+        env = " ".join(f"STOWAGE_{key}='{value}'" for key, value in variables.items())
+        self.cluster.shell(
+            f"kubectl exec {name} -n {self.group.namespace} -c valkey -- env {env} bash /recipe/member.sh join"
+        )
+        self.assertEqual(slot_owners(primary), owners)
 
     def test_a_drain_of_the_primary_fails_no_more_writes_during_a_removal(self) -> None:
         def drain() -> None:
