@@ -256,6 +256,36 @@ void Invariants::binding(const ModelPod& pod, const Symbol& node) {
   }
 }
 
+// Returns the delayed bindings, and the reservations for pods that are already evicted.
+std::vector<kubeapi::PodPtr> Invariants::othersWaitingFor(const Symbol& node,
+                                                          const ModelPod& pod) const {
+  std::vector<kubeapi::PodPtr> all = cluster_.waitingFor(node);
+  std::erase_if(all, [&](const kubeapi::PodPtr& held) {
+    const std::string_view uid = held->meta.uid.view();
+    const bool begun = std::ranges::any_of(
+        moves_, [&](const Move& move) { return uid == move.pod->meta.uid.str() + "/move"; });
+    return (uid.ends_with("/move") && !begun) || held->meta.uid == pod.object->meta.uid;
+  });
+  return all;
+}
+
+// Constraints select pods by label, so they also match the pods of a recreated controller.
+bool Invariants::siblingWaitsNear(const ModelPod& pod, const Symbol& node) const {
+  const auto is_sibling = [&](const kubeapi::PodPtr& held) {
+    return *held->meta.labels.find("app") == *pod.object->meta.labels.find("app");
+  };
+  return std::ranges::any_of(cluster_.nodes, [&](const auto& other) {
+    const auto shares_domain = [&](const auto& term) {
+      return *other.second->meta.labels.find(term.topology_key) ==
+             *cluster_.nodes.at(node)->meta.labels.find(term.topology_key);
+    };
+    return (other.first == node ||
+            std::ranges::any_of(pod.object->spec.affinity.pod_anti_affinity.required,
+                                shares_domain)) &&
+           std::ranges::any_of(othersWaitingFor(other.first, pod), is_sibling);
+  });
+}
+
 // Checks R5. A node with enough free capacity may reject the pod only because of delayed bindings,
 // or reservations for pods that are already evicted. The capacity that those evicted pods still use
 // counts as free.
@@ -266,22 +296,13 @@ void Invariants::unschedulable(const ModelPod& pod) {
   if (cluster_.clock.wallNow() - unanswered_ < minutes(3)) return;
   for (const auto& [name, node] : cluster_.nodes) {
     std::int64_t free = cluster_.freeCpu(name);
-    bool beside_sibling = false;
-    for (const auto& held : cluster_.waitingFor(name)) {
-      const std::string_view uid = held->meta.uid.view();
-      const bool begun = std::ranges::any_of(
-          moves_, [&](const Move& move) { return uid == move.pod->meta.uid.str() + "/move"; });
-      if ((uid.ends_with("/move") && !begun) || held->meta.uid == pod.object->meta.uid) continue;
-      free -= cpuOf(held);
-      // Constraints select pods by label, so they also match the pods of a recreated controller.
-      beside_sibling |= *held->meta.labels.find("app") == *pod.object->meta.labels.find("app");
-    }
+    for (const auto& held : othersWaitingFor(name, pod)) free -= cpuOf(held);
     for (const ModelPod* other : cluster_.podsOn(name)) {
       const Move* move = runningMoveOf(other->object->meta.uid);
       if (move != nullptr && move->pod->meta.uid == other->object->meta.uid && other->terminates())
         free += other->cpu();
     }
-    require(free < pod.cpu() || beside_sibling || !rulesAllow(pod, name),
+    require(free < pod.cpu() || !rulesAllow(pod, name) || siblingWaitsNear(pod, name),
             "R5: Unschedulable, although " + name.str() + " has room for", pod.object->meta.name);
   }
 }

@@ -49,6 +49,9 @@ class Invariants : public ModelObserver {
   [[nodiscard]] std::size_t siblingsNear(const ModelPod& pod, const Symbol& node,
                                          const Symbol& key) const;
   [[nodiscard]] bool rulesAllow(const ModelPod& pod, const Symbol& node) const;
+  [[nodiscard]] std::vector<kubeapi::PodPtr> othersWaitingFor(const Symbol& node,
+                                                              const ModelPod& pod) const;
+  [[nodiscard]] bool siblingWaitsNear(const ModelPod& pod, const Symbol& node) const;
   [[nodiscard]] std::int64_t cpuOf(const kubeapi::PodPtr& pod) const;
   void readEndedMoves();
   void checkReservations(const Symbol& source);

@@ -82,7 +82,9 @@ void ModelCluster::setReachable(const Symbol& name, bool reachable) {
   const Symbol key("node.kubernetes.io/unreachable");
   if (reachable) {
     unreachable_.erase(name);
-    std::erase_if(node->taints, [&](const auto& taint) { return taint.key == key; });
+    std::erase_if(node->taints, [&](const auto& taint) {
+      return taint.key == key || taint.key == "node.kubernetes.io/not-ready";
+    });
   } else {
     unreachable_[name] = clock.wallNow();
     node->taints.push_back({key, "", kubeapi::TaintEffect::kNoSchedule});

@@ -44,6 +44,13 @@ bool hasUnreadyPod(const ModelWorkload& workload) {
   });
 }
 
+bool isOptedIn(const ModelCluster& cluster, const ModelWorkload& workload) {
+  const kubeapi::Labels& ns = cluster.namespaces.at(workload.pod.meta.ns)->meta.labels;
+  return ns.find("stowage.dev/rebalance") != nullptr &&
+         (workload.pod.spec.scheduler_name.view() == "stowage-scheduler" ||
+          ns.find("stowage.dev/schedule") != nullptr);
+}
+
 std::size_t wantedBy(const WorkloadController& controller) {
   if (controller.job.inactive) return 0;
   return static_cast<std::size_t>(
@@ -135,6 +142,11 @@ bool Promises::isMadeUp(Loss& loss) {
   // If a new leader can read neither the history nor the controller, it cannot know that a pod is
   // missing.
   if (loss.inherited && loss.unrecorded && loss.by_pods && !hasUnreadyPod(workload)) return true;
+  // Without a record, it looks for such a pod only while it cannot store its history either, and
+  // only in workloads that it may move.
+  if (loss.inherited && loss.unrecorded &&
+      (cluster_.may_store_history || !isOptedIn(cluster_, workload)))
+    return true;
   // If the leader cannot read the controller, a workload that has lost all its pods looks the same
   // as a deleted workload.
   if (!cluster_.mayRead(workload) && loss.before > 1 &&

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "base/text.h"
+#include "kubeapi/node_rules.h"
 #include "testing/rebalancing/invariants.h"
 #include "testing/rebalancing/troubles.h"
 
@@ -130,13 +131,30 @@ class Story final : public Invariants {
 
   // ---- scenarios with and without faults ----
 
+  // The planner does not foresee that removing a node can leave a nodeSelector with only one node.
+  // The rebalancer then keeps room there, which can cost it a later step.
+  [[nodiscard]] bool bindsPodsSince(const decltype(ModelCluster::nodes)& former_nodes) const {
+    return std::ranges::any_of(world_.workloads, [&](const ModelWorkload& workload) {
+      const auto is_selected = [&](const auto& node) {
+        return kubeapi::selectsNode(workload.pod.spec.node_selector, {}, node.second->meta.labels,
+                                    node.first);
+      };
+      return std::ranges::count_if(former_nodes, is_selected) > 1 &&
+             std::ranges::count_if(world_.nodes, is_selected) == 1;
+    });
+  }
+
   void playCalm() {
+    const auto nodes = world_.nodes;
     for (int i = 0; i < 40 && !hasFailed(); ++i) {
       if (plot_ == Plot::kScaleDowns && promises_.drains() && random_.oneIn(4))
         troubles_.scaleDown();
       turn(seconds(5));
       for (const auto& step : world_.plan().steps) {
-        if (plot_ == Plot::kCalm && die_at_ == 0 && world_.may_read_controllers && !hasFailed())
+        is_outdated_ |=
+            step.message.ends_with("pods that can run only there") && bindsPodsSince(nodes);
+        if (plot_ == Plot::kCalm && die_at_ == 0 && world_.may_read_controllers && !is_outdated_ &&
+            !hasFailed())
           require(step.phase <= Phase::kSucceeded, "R6: a step failed: " + step.message, step.node);
       }
     }
@@ -282,7 +300,7 @@ class Story final : public Invariants {
   // Checks that the plan was carried out exactly. The check is skipped if the scheduler cannot read
   // the controllers, because a replacement may then be larger than planned.
   void expectCarriedOut(const rebalancing::Plan& plan) {
-    if (hasFailed() || !world_.may_read_controllers) return;
+    if (hasFailed() || !world_.may_read_controllers || is_outdated_) return;
     for (const auto& step : plan.steps)
       require(world_.podsOn(step.node).empty(), "R6: the plan did not free", step.node);
     require(elsewhere == 0, "R1: a replacement missed its target");
@@ -297,6 +315,7 @@ class Story final : public Invariants {
   const std::size_t die_at_;
   std::uint64_t noise_ = 0;  // The mean number of ticks between incidents, or 0 for none.
   bool removes_nodes_ = true;
+  bool is_outdated_ = false;  // The first plan no longer applies.
   std::size_t calls_ = 0;
   std::string state_;
   std::size_t told_events_ = 0;

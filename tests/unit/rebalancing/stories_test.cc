@@ -60,9 +60,11 @@ TEST(StartFirstStories, KeepThePromises) {
   playMany(playStartFirstStory, startFirstSituations(), 4);
 }
 
-// These seeds have found bugs, and lie outside the range of the default run.
+// These seeds have found bugs in the rebalancer or in the checks, and lie outside the range of the
+// default run.
 TEST(RebalancerStories, KeepTheGuaranteesWithSeedsThatOnceFailed) {
-  for (const std::uint64_t seed : {5473U, 12653U, 13326U, 14461U, 14767U, 15930U, 16782U, 18861U})
+  for (const std::uint64_t seed : {737U, 1832U, 2630U, 5473U, 5690U, 12653U, 13326U, 14461U, 14767U,
+                                   15930U, 16155U, 16782U, 18861U})
     EXPECT_EQ(playStory(seed).violations, std::vector<std::string>()) << seed;
 }
 
