@@ -93,6 +93,8 @@ def measure(workload: Workload, case: Case) -> Result:
         gaps = [take_gaps(writer) for writer in writers]
     if workload.cluster.violations:
         raise AssertionError("\n".join(workload.cluster.violations))
+    # A former primary of Valkey lacks the newest writes, and keeps its role until Sentinel demotes it.
+    leaders.await_sync(workload)
     acknowledged = {number for writer in writers for number in writer.acknowledged}
     return Result(
         case=case,
