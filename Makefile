@@ -176,7 +176,7 @@ conformance-mutations: check-deps check-go ## check that conformance finds plant
 operator-mutations: check-deps ## check that the operator's tests find planted bugs
 	@tests/unit/statefulgroup/mutations.py
 
-rebalancer-mutations: check-deps ## check that the randomized tests of the rebalancer and the webhook find planted bugs
+rebalancer-mutations: check-deps ## check that the tests of the rebalancer and the webhook find planted bugs
 	@tests/unit/rebalancing/mutations.py
 	@tests/unit/drains/mutations.py
 

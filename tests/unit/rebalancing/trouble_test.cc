@@ -276,6 +276,21 @@ TEST_F(TroubleTest, EvictsNothingWhileTheWatchIsStale) {
   EXPECT_THAT(state(), HasSubstr("the watch has not shown the last change of Deployment web"));
 }
 
+TEST_F(TroubleTest, AReplacementPreemptsNoPodIfItsTargetHasFilledUp) {
+  cluster.setNode(node("a"));
+  ModelWorkload& db = cluster.add(
+      makePod("db").owner("StatefulSet", "db").cpu("250m").priority(1000).edit(), {"a", "keep"});
+  db.grace = 20s;
+  runUntilEvictions(1);
+  for (const char* name : {"keep", "spare"}) {
+    const std::string cpu = std::to_string(cluster.freeCpu(name)) + "m";
+    cluster.add(makePod(std::string("filler-") + name).cpu(cpu.c_str()).edit(), {name});
+  }
+  cluster.removeNode("a");
+  EXPECT_EQ(mostMissingIn(40s), 1U);
+  EXPECT_EQ(std::ranges::count_if(db.members, &ModelPod::ready), 1);
+}
+
 TEST_F(TroubleTest, TheNextStatefulSetPodWaitsForMinReadySeconds) {
   add("StatefulSet", "db", {"a", "a", "keep"}).min_ready = 5min;
   runUntilEvictions(1);
