@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Plants bugs in the rebalancer, and shows that the random stories or the tests of single faults catch each."""
+"""Plants bugs in the rebalancer, and shows that its unit tests, with many random stories, catch each."""
 
 import os
 import re
@@ -155,10 +155,12 @@ def caught() -> str:
             f"STOWAGE_STORIES={stories}",
             f"build/dev/tests/unit/rebalancing/{TEST}",
             "--gtest_break_on_failure",
-            "--gtest_filter=*Stories.KeepThePromises:TroubleTest.*",
         ]
     )
-    return "".join(re.findall(r"^story \d+: .*|trouble_test.cc:\d+: Failure", tested.stdout, re.MULTILINE)[:1])
+    if tested.returncode == 0:
+        return ""
+    last_test = re.findall(r"^\[ RUN +\] (.*)", tested.stdout, re.MULTILINE)[-1:]
+    return ": ".join(last_test + re.findall(r"^story \d+: .*", tested.stdout, re.MULTILINE)[:1])
 
 
 if __name__ == "__main__":
