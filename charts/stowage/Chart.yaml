@@ -2,8 +2,8 @@ apiVersion: v2
 name: stowage
 description: A secondary Kubernetes scheduler that packs pods tightly, and an operator for replicated stateful services
 type: application
-version: 0.6.0
-appVersion: 0.6.0
+version: 0.7.0
+appVersion: 0.7.0
 kubeVersion: ">=1.34.0-0"
 keywords: [scheduler, bin-packing, operator, stateful]
 annotations:

@@ -51,7 +51,7 @@ spec:
       # A sidecar: it starts before etcd, so that other members can ask whether this one has data, and
       # stops after etcd.
       - name: agent
-        image: stowage:0.6.0
+        image: stowage:0.7.0
         restartPolicy: Always
         command: [stowage-etcd-agent]
         args:
@@ -78,7 +78,7 @@ spec:
         - {name: data, mountPath: /var/lib/etcd}
       # Bootstraps, restores or joins the shard's cluster, and writes etcd's configuration.
       - name: init
-        image: stowage:0.6.0
+        image: stowage:0.7.0
         command: [stowage-etcd-agent, init]
         args:
         - --initial-size=3

@@ -169,7 +169,7 @@ tests:
   set: {scheduler.config.profiles: [{schedulerName: tight}, {schedulerName: loose}]}
   asserts:
   - contains: {path: "spec.template.spec.containers[0].args", content: --scheduler-name=tight}
-  - contains: {path: "spec.template.spec.containers[0].args", content: "--agent-image=stowage:0.6.0"}
+  - contains: {path: "spec.template.spec.containers[0].args", content: "--agent-image=stowage:0.7.0"}
 - it: gives members the default scheduler if the release has none
   template: operator.yaml
   documentSelector: {path: kind, value: Deployment, matchMany: true}

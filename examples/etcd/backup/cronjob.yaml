@@ -35,7 +35,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
           - name: backup
-            image: stowage:0.6.0
+            image: stowage:0.7.0
             command: [stowage-etcd-agent, backup]
             # If etcd has users, add --etcd-user and --etcd-password-file, as for the agent.
             args:

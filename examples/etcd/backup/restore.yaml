@@ -40,7 +40,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: restore
-        image: stowage:0.6.0
+        image: stowage:0.7.0
         command: [stowage-etcd-agent, restore]
         args:
         - --backup-dir=$(BACKUP_DIR)
