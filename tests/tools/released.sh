@@ -5,7 +5,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/common.sh
 source scripts/lib/common.sh
 
-readonly RELEASE=${2:-79d3c06eb4eb1fb8c288f70eca9bf2f3e6599f10}
+readonly RELEASE=${2:-946202036749ac9e21b42bab2ff4b2490f17420f}
 
 usage() {
   cat <<'HELP'
