@@ -40,4 +40,9 @@ rules:
   # Of other releases (tests/chart/install_test.py).
   - "system:serviceaccount:other:batch-stowage-scheduler"
   - "system:serviceaccount:tenant:one-stowage-operator"
+# The URLs of these requests carry what the user has typed, so tests/harness/leaks.py looks for passwords in them.
+- level: Metadata
+  resources:
+  - group: ""
+    resources: [pods/exec, pods/proxy, services/proxy]
 - level: None
