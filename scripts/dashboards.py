@@ -10,7 +10,7 @@ import math
 import pathlib
 
 from lib.generated import write_or_check
-from lib.health_panels import OPERATOR_HEALTH, SCHEDULER_HEALTH, Stat
+from lib.health_panels import OPERATOR_HEALTH, SCHEDULER_HEALTH, Stat, with_group_namespace
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 FOLDER = ROOT / "charts/stowage/files/dashboards"
@@ -19,9 +19,23 @@ FOLDER = ROOT / "charts/stowage/files/dashboards"
 OF = 'cluster="$cluster", job="$job", instance=~"$instance"'
 
 
+def selector(family: str, labels: str) -> str:
+    return f"{family}{{{OF}{', ' + labels if labels else ''}}}"
+
+
+def aggregate(how: str, by: str, expression: str) -> str:
+    if "group" in by.split(", "):
+        expression = with_group_namespace(expression)
+    return f"{how} by ({by}) ({expression})"
+
+
 def rate(family, labels="", by=""):
-    inner = f"rate({family}{{{OF}{', ' + labels if labels else ''}}}[$__rate_interval])"
-    return f"sum by ({by}) ({inner})"
+    return aggregate("sum", by, f"rate({selector(family, labels)}[$__rate_interval])")
+
+
+def last_hour(family: str, labels: str = "", by: str = "") -> str:
+    """Counts the events of the hour before each point. A rate of a few minutes would turn one event into dozens."""
+    return f"round({aggregate('sum', by, f'increase({selector(family, labels)}[1h])')})"
 
 
 def quantile(q, family, labels="", by=""):
@@ -33,15 +47,15 @@ def quantiles(family, labels=""):
 
 
 def gauge(family, labels="", by="", how="sum"):
-    return f"{how} by ({by}) ({family}{{{OF}{', ' + labels if labels else ''}}})"
+    return aggregate(how, by, selector(family, labels))
 
 
 def share(family, labels):
-    return f"{rate(family, labels)} / ({rate(family)} > 0)"
+    return f"{last_hour(family, labels)} / ({last_hour(family)} > 0)"
 
 
 # Every replica learns from every run.
-LEARNED_RUNS = f"max({rate('stowage_scheduler_job_runs_learned_total', by='instance')})"
+LEARNED_RUNS = f"max({last_hour('stowage_scheduler_job_runs_learned_total', by='instance')})"
 
 
 class Collapsed(str):
@@ -84,20 +98,20 @@ SCHEDULER = [
     ("Stranded memory", "bytes", [(gauge("stowage_packing_stranded", 'resource="memory"', how="max"), "memory")],
      "Free on used nodes that lack another resource for one more average pod."),
     "Jobs",
-    ("Runs learned per hour", "short", [("3600 * " + LEARNED_RUNS, "runs")],
+    ("Runs learned per hour", "short", [(LEARNED_RUNS, "runs")],
      "Pods of jobs that ended by themselves or were deleted. Evicted and preempted pods teach nothing."),
     ("Jobs with a history of their own", "percentunit",
      [(share("stowage_scheduler_jobs_bound_total", 'history="own"'), "share")],
-     "Of the jobs that were bound. If it stays low, the names of jobs change with each run. See docs/guides/jobs.md."),
+     "Of the jobs that were bound within an hour. If it stays low, the names of jobs change with each run. See docs/guides/jobs.md."),
     ("Runs within half to twice their estimate", "percentunit",
      [(share("stowage_scheduler_job_runs_learned_total", 'length="as_expected"'), "share")],
-     "Of the runs that ended. If it is low, short and long jobs share one name. See docs/guides/jobs.md."),
+     "Of the runs that ended within an hour. If it is low, short and long jobs share one name. See docs/guides/jobs.md."),
     Collapsed("Rebalancer and hot nodes"),
     ("Plan", "short", [(gauge("stowage_rebalancer_planned_nodes"), "nodes to empty"), (gauge("stowage_rebalancer_planned_moves"), "moves")],
      "What is left of the rebalancer's plan. In mode DryRun: what it would do."),
-    ("Moves per hour", "short", [("3600 * " + rate("stowage_rebalancer_moves_total", by="result"), "{{result}}")],
+    ("Moves per hour", "short", [(last_hour("stowage_rebalancer_moves_total", by="result"), "{{result}}")],
      "By result: the replacement is ready on its target, is ready elsewhere, or the move failed."),
-    ("Emptied nodes per hour", "short", [("3600 * " + rate("stowage_rebalancer_nodes_total", by="result"), "{{result}}")],
+    ("Emptied nodes per hour", "short", [(last_hour("stowage_rebalancer_nodes_total", by="result"), "{{result}}")],
      "By result. Refilled: the node got new pods before it was removed."),
     ("Cost of nodes", "short", [(gauge("stowage_rebalancer_planned_cost"), "planned"), (gauge("stowage_rebalancer_freed_cost_total"), "freed")],
      "Of the nodes that are left in the plan, and of those that the running replicas have emptied."),
@@ -106,23 +120,23 @@ SCHEDULER = [
     ("Open moves and missing pods", "short", [(gauge("stowage_rebalancer_open_moves", how="max"), "open moves"),
                                               (gauge("stowage_rebalancer_missing_pods", how="max"), "missing pods")],
      "A move is open until its workload has its pods again; maxUnavailable limits their number. Missing pods are open moves that have failed."),
-    ("Errors of the rebalancer per hour", "short", [("3600 * " + rate("stowage_rebalancer_errors_total", by="cause"), "{{cause}}")],
+    ("Errors of the rebalancer per hour", "short", [(last_hour("stowage_rebalancer_errors_total", by="cause"), "{{cause}}")],
      "By cause: a missing permission, no answer of the API server, a busy scheduling thread, or an exception."),
     ("Empty and hot nodes", "short", [(gauge("stowage_rebalancer_empty_nodes", how="max"), "empty"), (gauge("stowage_scheduler_hot_nodes", how="max"), "hot")],
      "Empty nodes wait for an autoscaler to remove them. New pods avoid hot nodes, whose real usage is above a threshold."),
     Collapsed("Starting new pods first"),
-    ("Releases per hour", "short", [("3600 * " + rate("stowage_start_first_releases_total", by="purpose"), "released for {{purpose}}"),
-                                    ("3600 * " + rate("stowage_start_first_given_back_total", by="purpose"), "given back after {{purpose}}")],
+    ("Releases per hour", "short", [(last_hour("stowage_start_first_releases_total", by="purpose"), "released for {{purpose}}"),
+                                    (last_hour("stowage_start_first_given_back_total", by="purpose"), "given back after {{purpose}}")],
      "With startFirst, a pod is released so that its replacement starts first. It is given back if that fails, or if nobody drains its node."),
     ("Released and blocking pods", "short", [(gauge("stowage_start_first_released_pods", by="purpose", how="max"), "released for {{purpose}}"),
                                              (gauge("stowage_start_first_overdue_pods", how="max"), "overdue"),
                                              (gauge("stowage_start_first_blocking_pods", how="max"), "blocking")],
      "Overdue pods should have been given back. Blocking pods hold up a drain by their budget; kubectl stowage rebalance says why."),
     ("Evictions at the webhook per hour", "short",
-     [("3600 * " + rate("stowage_eviction_webhook_holds_total"), "held"),
-      ("3600 * " + rate("stowage_eviction_webhook_requests_total", 'result!="held"', by="result"), "{{result}}")],
+     [(last_hour("stowage_eviction_webhook_holds_total"), "held"),
+      (last_hour("stowage_eviction_webhook_requests_total", 'result!="held"', by="result"), "{{result}}")],
      "A held eviction counts once, and again when it is allowed. With timed_out, unprotected and error, no new pod may be ready; the events NotHeld say why."),
-    ("Outages from evictions per hour", "short", [("3600 * " + rate("stowage_eviction_webhook_outages_total", by="cause"), "{{cause}}")],
+    ("Outages from evictions per hour", "short", [(last_hour("stowage_eviction_webhook_outages_total", by="cause"), "{{cause}}")],
      "Evictions that took the last ready pod of a workload, also if the webhook was never called. The events NotHeld name the pods."),
     "Gangs",
     ("Pod groups", "short", [(gauge("stowage_scheduler_pod_groups", by="state"), "{{state}}")],
@@ -242,7 +256,8 @@ def variables(job):
                 "refresh": 2, "sort": 1, "includeAll": False, "multi": False, **more}
 
     return [
-        {"name": "datasource", "label": "Data source", "type": "datasource", "query": "prometheus", "refresh": 1},
+        {"name": "datasource", "label": "Data source", "type": "datasource", "query": "prometheus", "refresh": 1,
+         "current": {"text": "default", "value": "default"}},
         {"name": "job", "label": "Job", "type": "query", "datasource": SOURCE, "refresh": 2, "sort": 1,
          "query": f'label_values(stowage_build_info{{program="{job}"}}, job)', "includeAll": False, "multi": False,
          "current": {"text": job, "value": job}},
@@ -252,13 +267,25 @@ def variables(job):
     ]
 
 
+def shortest_axis(unit: str, is_rate: bool) -> float:
+    """Without this limit, Grafana draws zeros on an axis up to 100. It must be low enough to show small values."""
+    return {"percentunit": 1, "s": 0.001, "bytes": 2**20}.get(unit, 0.01 if is_rate else 1)
+
+
 def time_series(title, unit, targets, description):
+    is_rate, is_hourly = (window in targets[0][0] for window in ("[$__rate_interval]", "[1h]"))
+    field = {"unit": unit, "custom": {"axisSoftMax": shortest_axis(unit, is_rate)}}
+    # Grafana assumes a scrape every 15 seconds, and Prometheus' default is one a minute. With this minimum step,
+    # $__rate_interval is at least four minutes, so it always has the two samples that a rate needs.
+    step = {"interval": "1m"} if is_rate else {}
+    # Points that are more than an hour apart would skip events. This number is enough for 90 days.
+    points = {"maxDataPoints": 90 * 24} if is_hourly else {}
     return {
-        "type": "timeseries", "title": title, "description": description, "datasource": SOURCE,
-        "fieldConfig": {"defaults": {"unit": unit} if title == "Headroom" else {"unit": unit, "min": 0}, "overrides": []},
+        "type": "timeseries", "title": title, "description": description, "datasource": SOURCE, **points,
+        "fieldConfig": {"defaults": field if title == "Headroom" else {**field, "min": 0}, "overrides": []},
         "options": {"legend": {"displayMode": "list", "placement": "bottom", "showLegend": True},
                     "tooltip": {"mode": "multi", "sort": "desc"}},
-        "targets": [{"refId": chr(ord("A") + i), "datasource": SOURCE, "expr": expr, "legendFormat": legend}
+        "targets": [{"refId": chr(ord("A") + i), "datasource": SOURCE, "expr": expr, "legendFormat": legend, **step}
                     for i, (expr, legend) in enumerate(targets)],
     }
 

@@ -21,6 +21,11 @@ def series(family: str, *labels: str) -> str:
     return family + "{" + ", ".join(['cluster="$cluster"', 'job="$job"', *labels]) + "}"
 
 
+def with_group_namespace(expression: str) -> str:
+    """Restores the namespace of each StatefulGroup where Prometheus ignores honorLabels, as on OpenShift."""
+    return f'label_replace({expression}, "namespace", "$1", "exported_namespace", "(.+)")'
+
+
 UP = series("up")
 LEADS = series("leader_election_master_status")
 
@@ -71,19 +76,22 @@ def condition(name: str) -> str:
 def count_groups(selected: str) -> str:
     # Standbys report every group too, but only a leader keeps the status up to date.
     active = active_replicas("statefulgroups.stowage.dev")
-    return f"count(count by (namespace, group) ({selected} and on (instance) {active})) or 0 * max({active})"
+    groups = with_group_namespace(f"{selected} and on (instance) {active}")
+    return f"count(count by (namespace, group) ({groups})) or 0 * max({active})"
 
 
 LEADER = Stat(
     "Leader",
     "Whether exactly one replica of each release leads. A release that has disappeared within the selected time range "
-    "has no leader. No election means that the replicas are still starting, or run with --leader-elect=false.",
+    "has no leader. No election means that the replicas are still starting, or run with --leader-elect=false. "
+    "Unreachable means that the scrapes fail, and Not scraped that this data source has no target of the program.",
     f"sum by (namespace, name) ({LEADS})"
     f" or 0 * sum by (namespace, name) (max_over_time({LEADS}[$__range]))"
-    f" or on (namespace) 0 - max by (namespace) ({UP})"
-    " or on () vector(0)",
-    {-1: "yellow", 0: "red", 1: "green", 2: "red"},
-    {-1: "No election", 0: "No leader", 1: "Elected", 2: "Two leaders"},
+    f" or on (namespace) -max by (namespace) ({UP} == 1)"
+    f" or on (namespace) max by (namespace) ({UP}) - 3"
+    " or on () vector(-2)",
+    {-3: "red", -2: "yellow", 0: "red", 1: "green", 2: "red"},
+    {-3: "Unreachable", -2: "Not scraped", -1: "No election", 0: "No leader", 1: "Elected", 2: "Two leaders"},
     legend="{{namespace}} {{name}}",
 )
 WAITING = series("scheduler_pending_pods", 'queue!="gated"')

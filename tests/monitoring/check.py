@@ -71,7 +71,18 @@ def check_rules(known):
     return len(alerts)
 
 
+def window_of(panel):
+    if panel["type"] == "stat":
+        return "$__range"
+    return "1h" if panel["title"].endswith(" per hour") or panel["title"] in dashboard_cases.JOBS else "$__rate_interval"
+
+
 def check_panel(where, panel, known):
+    if panel["type"] == "timeseries":
+        expect(panel["fieldConfig"]["defaults"].get("custom", {}).get("axisSoftMax", 0) > 0,
+               f"{where} has an axis from 0 to 100 while its values are zero")
+    if window_of(panel) == "1h":
+        expect(panel.get("maxDataPoints", 0) >= 30 * 24, f"{where} skips hours if it shows a month")
     expect(panel["fieldConfig"]["defaults"].get("unit"), f"{where} has no unit")
     expect(None not in panel["fieldConfig"]["defaults"].values(), f"{where} has a null option, which Grafana's schema refuses")
     expect(panel.get("description"), f"{where} does not say what it tells")
@@ -84,7 +95,9 @@ def check_panel(where, panel, known):
             expect('cluster="$cluster"' in selector and 'job="$job"' in selector,
                    f"{where}: a selector without cluster or job: {{{selector}}}")
         for window in re.findall(r"\[([^\]]*)\]", expr):
-            expect(window == ("$__range" if panel["type"] == "stat" else "$__rate_interval"), f"{where}: a wrong window [{window}]")
+            expect(window == window_of(panel), f"{where}: a wrong window [{window}]")
+        if "$__rate_interval" in expr:
+            expect(target.get("interval") == "1m", f"{where} is empty if Prometheus scrapes less often than Grafana assumes")
         for family in families_in(re.sub(r"\{[^}]*\}", "", expr)):
             expect(family in known, f"{where}: {family} is not in docs/reference/metrics.md")
 
@@ -98,6 +111,8 @@ def check_dashboards(known):
         uids.add(board["uid"])
         names = [v["name"] for v in board["templating"]["list"]]
         expect(names[:1] == ["datasource"] and {"job", "cluster"} <= set(names), f"{path.name}: variables")
+        expect(board["templating"]["list"][0].get("current") == {"text": "default", "value": "default"},
+               f"{path.name} opens with the first data source instead of the default one")
         faults.extend(f"{path.name}: {fault}" for fault in grafana.layout_faults(board))
         for panel in grafana.panels_of(board):
             count += 1

@@ -1,6 +1,7 @@
 """Checks with promtool what the dashboards show in situations that take too long to create with the real programs.
 
-Series have one sample a minute, in promtool's notation. The dashboards are read at minute 70, and show the last hour.
+Series have one sample a minute, in promtool's notation. The dashboards are read ten seconds after minute 70, and show
+the last hour with the defaults of Grafana's data source.
 """
 
 import json
@@ -19,6 +20,7 @@ JOBS = ("Runs learned per hour", "Jobs with a history of their own", "Runs withi
 GROUPS = ("Available groups", "Unavailable groups", "Degraded groups", "Updating groups", "Stuck rollouts")
 FIRST = '{namespace="one", name="first"}'
 UNKNOWN = {}
+NOT_SCRAPED, UNREACHABLE = -2, -3
 
 
 def replica(instance: str, metrics: dict, namespace: str = "one", cluster: str = "here") -> list[dict]:
@@ -99,7 +101,7 @@ def scheduler_cases() -> Iterator[Case]:
     yield "a replica that cannot read the pods", starting, each(CAPACITY, UNKNOWN)
     yield "a rollout", leader + starting + replica("b", stopped(scheduler(1))), healthy
     yield "no pods", replica("a", stopped(scheduler(1) | WEBHOOK)), unknown | {"Leader": {FIRST: 0}}
-    yield "nothing was ever scraped", [], unknown | {"Leader": 0}
+    yield "nothing was ever scraped", [], unknown | {"Leader": NOT_SCRAPED}
 
     second = scheduler(1, "second")
     nodes = {"Used and empty nodes": {'{state="used"}': 3}, "Stranded cores": 2}
@@ -110,7 +112,10 @@ def scheduler_cases() -> Iterator[Case]:
         gone = replica("c", stopped(second), namespace)
         yield f"a stopped release in {namespace}", leader + gone, {"Leader": {FIRST: 1, labels: 0}}
     down = replica("c", {"up{}": 0}, "two")
-    yield "a release that never answered", leader + down, {"Leader": {FIRST: 1, '{namespace="two"}': 0}}
+    yield "a release that never answered", leader + down, {"Leader": {FIRST: 1, '{namespace="two"}': UNREACHABLE}}
+    yield "a token that is refused", replica("a", {"up{}": 0}), unknown | {"Leader": {'{namespace="one"}': UNREACHABLE}}
+    crashed = replica("a", stopped(scheduler(1)) | {"up{}": "1+0x68 0 0"})
+    yield "a leader that has crashed", crashed, {"Leader": {FIRST: 0}}
 
 
 def eviction_cases() -> Iterator[Case]:
@@ -140,6 +145,30 @@ def job_cases() -> Iterator[Case]:
     both = replica("a", jobs(45, 15, 15, 30, 15)) + replica("b", jobs(0, 0, 15, 30, 15))
     yield "a standby learns the same runs", both, each(JOBS, 3600, 0.75, 0.5)
     yield "no jobs", replica("a", jobs(0, 0, 0, 0, 0)), each(JOBS, 0, UNKNOWN, UNKNOWN)
+    quiet = {
+        'stowage_scheduler_jobs_bound_total{history="own"}': "0+0x20 1+0x50",
+        'stowage_scheduler_jobs_bound_total{history="none"}': "0+0x30 1+0x40",
+        'stowage_scheduler_job_runs_learned_total{length="as_expected"}': "0+0x25 1+0x45",
+        'stowage_scheduler_job_runs_learned_total{length="longer"}': "0+0x35 1+0x35",
+    }
+    yield "two jobs in an hour", replica("a", quiet), each(JOBS, 2, 0.5, 0.5)
+
+
+def counter_cases() -> Iterator[Case]:
+    counters = {
+        "Moves per hour": ("stowage_rebalancer_moves_total", '{result="failed"}'),
+        "Emptied nodes per hour": ("stowage_rebalancer_nodes_total", '{result="emptied"}'),
+        "Errors of the rebalancer per hour": ("stowage_rebalancer_errors_total", '{cause="permission"}'),
+        "Releases per hour": ("stowage_start_first_releases_total", '{purpose="drain"}'),
+        "Evictions at the webhook per hour": ("stowage_eviction_webhook_holds_total", "{}"),
+        "Outages from evictions per hour": ("stowage_eviction_webhook_outages_total", '{cause="timed_out"}'),
+    }
+    for minute, count in ((70, 1), (20, 1), (5, 0)):
+        metrics = {family + labels: f"0+0x{minute - 1} 1+0x{70 - minute}" for family, labels in counters.values()}
+        expected = {title: {labels: count} for title, (_, labels) in counters.items()}
+        yield f"one event at minute {minute}", replica("a", metrics), expected
+    attempts = replica("a", {'scheduler_schedule_attempts_total{result="scheduled"}': 5})
+    yield "one scrape a minute", attempts, {"Attempts": {'{result="scheduled"}': 0}}
 
 
 def operator_cases() -> Iterator[Case]:
@@ -161,6 +190,12 @@ def operator_cases() -> Iterator[Case]:
     yield "no pods", replica("a", stopped(operator(1) | groups)), {"Leader": {FIRST: 0}, **each(GROUPS, UNKNOWN)}
     second = replica("c", operator(1) | group("two", "Available"), "two")
     yield "a second release", leader + second, counts | {"Available groups": 4}
+    # OpenShift overrides honorLabels, so Prometheus renames the namespace of each group.
+    renamed = {name.replace("namespace=", 'namespace="one", exported_namespace='): n for name, n in groups.items()}
+    headrooms = {"healthy": 1, "updating": 1, "stuck": 0, "without-quorum": -1}
+    headroom = {f'{{namespace="{namespace}", group="db"}}': value for namespace, value in headrooms.items()}
+    for name, metrics in (("honorLabels", groups), ("OpenShift", renamed)):
+        yield name, replica("a", operator(1) | metrics), counts | {"Conditions": false, "Headroom": headroom}
 
 
 def promtool_test(program: str, name: str, series: list[dict], expected: dict) -> dict:
@@ -169,8 +204,8 @@ def promtool_test(program: str, name: str, series: list[dict], expected: dict) -
         samples = values if isinstance(values, dict) else {"{}": values}
         queries.append(
             {
-                "expr": grafana.panel_named(program, title)["targets"][0]["expr"],
-                "eval_time": "70m",
+                "expr": grafana.default_query(grafana.panel_named(program, title)["targets"][0]),
+                "eval_time": "70m10s",
                 "exp_samples": [{"labels": labels, "value": value} for labels, value in samples.items()],
             }
         )
@@ -178,7 +213,8 @@ def promtool_test(program: str, name: str, series: list[dict], expected: dict) -
 
 
 def faults(promtool: str) -> list[str]:
-    tests = [promtool_test("scheduler", *case) for case in (*scheduler_cases(), *eviction_cases(), *job_cases())]
+    cases = (*scheduler_cases(), *eviction_cases(), *job_cases(), *counter_cases())
+    tests = [promtool_test("scheduler", *case) for case in cases]
     tests += [promtool_test("operator", *case) for case in operator_cases()]
     with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
         file.write(grafana.filled(json.dumps({"tests": tests}), "stowage"))

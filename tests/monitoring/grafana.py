@@ -30,6 +30,12 @@ def filled(expression: str, job: str) -> str:
     return expression
 
 
+def default_query(target: dict) -> str:
+    """Fills in $__rate_interval for the last hour: four times the query's minimum step, or the data source's 15s."""
+    step = target.get("interval", "15s")
+    return target["expr"].replace("$__rate_interval", f"{4 * int(step[:-1])}{step[-1]}")
+
+
 def shown(panel: dict, value: float | None) -> str:
     """Returns the text of a stat, followed by its color unless that is the ordinary one."""
     field = panel["fieldConfig"]["defaults"]

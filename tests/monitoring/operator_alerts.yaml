@@ -133,3 +133,21 @@ tests:
         eval_time: 3m
         exp_samples:
           - {labels: 'ALERTS{alertname="StowageGroupUnavailable", alertstate="firing", group="full", namespace="shop", severity="critical"}', value: 1}
+
+  # OpenShift overrides honorLabels, so Prometheus renames the namespace of each group.
+  - name: a healthy group does not hide one of the same name on OpenShift
+    interval: 1m
+    input_series:
+      - {series: 'stowage_group_condition{job="stowage-operator", namespace="stowage-system", exported_namespace="shop", group="db", type="Available"}', values: '0x10'}
+      - {series: 'stowage_group_condition{job="stowage-operator", namespace="stowage-system", exported_namespace="blog", group="db", type="Available"}', values: '1x10'}
+      - {series: 'stowage_shard_headroom_min{job="stowage-operator", namespace="stowage-system", exported_namespace="shop", group="db"}', values: '1x10'}
+      - {series: 'stowage_shard_headroom_min{job="stowage-operator", namespace="stowage-system", exported_namespace="blog", group="db"}', values: '1x10'}
+    alert_rule_test:
+      - alertname: StowageGroupUnavailable
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: stowage-system, exported_namespace: shop, group: db}
+            exp_annotations:
+              summary: Clients cannot write to shop/db.
+              description: Enough members are running, but a shard does not serve. The condition Available names the cause.
+              runbook_url: docs/runbooks/StowageGroupUnavailable.md

@@ -1,6 +1,7 @@
 # Alerts for stowage-operator, scraped as job "stowage-operator". In stowage_group_* and stowage_shard_* the labels
 # "namespace" and "group" name a StatefulGroup. Scrape with honorLabels: otherwise "namespace" becomes that of the
-# operator. Each alert has a page in docs/runbooks and cases in tests/monitoring.
+# operator, and the group's moves to "exported_namespace". OpenShift always does that, so the alerts keep both labels.
+# Each alert has a page in docs/runbooks and cases in tests/monitoring.
 groups:
   - name: stowage-operator.rules
     rules:
@@ -47,71 +48,71 @@ groups:
           description: It has been running for {{ $value | humanizeDuration }}. The log names the group.
           runbook_url: docs/runbooks/StowageReconcileStuck.md
       - alert: StowageGroupQuorumLost
-        expr: min by (cluster, namespace, group) (stowage_shard_headroom_min{job="stowage-operator"}) < 0
+        expr: min by (cluster, namespace, exported_namespace, group) (stowage_shard_headroom_min{job="stowage-operator"}) < 0
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: A shard of {{ $labels.namespace }}/{{ $labels.group }} has lost its quorum.
+          summary: A shard of {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.group }} has lost its quorum.
           description: '{{ $value | printf "%.0f" | reReplaceAll "^-" "" }} more of its members must be available.'
           runbook_url: docs/runbooks/StowageGroupQuorumLost.md
       - alert: StowageGroupNoLeader
-        expr: max by (cluster, namespace, group) (stowage_group_no_leader{job="stowage-operator"}) == 1
+        expr: max by (cluster, namespace, exported_namespace, group) (stowage_group_no_leader{job="stowage-operator"}) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: A shard of {{ $labels.namespace }}/{{ $labels.group }} has no leader.
+          summary: A shard of {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.group }} has no leader.
           description: Its members run, but the leader's Service has no endpoint. The condition Available names the shard.
           runbook_url: docs/runbooks/StowageGroupNoLeader.md
       # This covers the outages that the two alerts above do not. New and hibernated groups have no headroom metric.
       - alert: StowageGroupUnavailable
         expr: |
-          max by (cluster, namespace, group) (stowage_group_condition{job="stowage-operator", type="Available"}) == 0
-          and min by (cluster, namespace, group) (stowage_shard_headroom_min{job="stowage-operator"}) >= 0
-          unless max by (cluster, namespace, group) (stowage_group_no_leader{job="stowage-operator"}) == 1
+          max by (cluster, namespace, exported_namespace, group) (stowage_group_condition{job="stowage-operator", type="Available"}) == 0
+          and min by (cluster, namespace, exported_namespace, group) (stowage_shard_headroom_min{job="stowage-operator"}) >= 0
+          unless max by (cluster, namespace, exported_namespace, group) (stowage_group_no_leader{job="stowage-operator"}) == 1
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: Clients cannot write to {{ $labels.namespace }}/{{ $labels.group }}.
+          summary: Clients cannot write to {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.group }}.
           description: Enough members are running, but a shard does not serve. The condition Available names the cause.
           runbook_url: docs/runbooks/StowageGroupUnavailable.md
       - alert: StowageGroupDegraded
-        expr: max by (cluster, namespace, group) (stowage_group_condition{job="stowage-operator", type="Degraded"}) == 1
+        expr: max by (cluster, namespace, exported_namespace, group) (stowage_group_condition{job="stowage-operator", type="Degraded"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.namespace }}/{{ $labels.group }} is degraded.'
+          summary: '{{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.group }} is degraded.'
           description: Members stay unavailable or behind, or report a problem. The condition Degraded names them and the reason.
           runbook_url: docs/runbooks/StowageGroupDegraded.md
       - alert: StowageGroupRolloutStuck
-        expr: max by (cluster, namespace, group) (stowage_group_rollout_stuck{job="stowage-operator"}) == 1
+        expr: max by (cluster, namespace, exported_namespace, group) (stowage_group_rollout_stuck{job="stowage-operator"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A rollout of {{ $labels.namespace }}/{{ $labels.group }} does not finish.
+          summary: A rollout of {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.group }} does not finish.
           description: The operator updates no further member until you fix the template or roll it back.
           runbook_url: docs/runbooks/StowageGroupRolloutStuck.md
       - alert: StowageGroupTemplateRejected
-        expr: min by (cluster, namespace, group) (stowage_group_condition{job="stowage-operator", type="TemplateValid"}) == 0
+        expr: min by (cluster, namespace, exported_namespace, group) (stowage_group_condition{job="stowage-operator", type="TemplateValid"}) == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The API server refuses the template of {{ $labels.namespace }}/{{ $labels.group }}.
+          summary: The API server refuses the template of {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.group }}.
           description: The pods keep their old revision until you fix the template.
           runbook_url: docs/runbooks/StowageGroupTemplateRejected.md
       - alert: StowageGroupBudgetConflict
-        expr: max by (cluster, namespace, group) (stowage_group_budgets_off{job="stowage-operator"}) == 1
+        expr: max by (cluster, namespace, exported_namespace, group) (stowage_group_budgets_off{job="stowage-operator"}) == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The PodDisruptionBudgets of {{ $labels.namespace }}/{{ $labels.group }} are not in force.
+          summary: The PodDisruptionBudgets of {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.group }} are not in force.
           description: Another PodDisruptionBudget selects the same pods, or the disruption controller does not run. Updates and drains wait.
           runbook_url: docs/runbooks/StowageGroupBudgetConflict.md
       - alert: StowageGroupNotSpread
-        expr: max by (cluster, namespace, group) (stowage_group_skewed{job="stowage-operator"}) == 1
+        expr: max by (cluster, namespace, exported_namespace, group) (stowage_group_skewed{job="stowage-operator"}) == 1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: One node or zone can take {{ $labels.namespace }}/{{ $labels.group }} down.
+          summary: One node or zone can take {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.group }} down.
           description: It has too many of the group's voters or leaders, although they could be spread. The condition Spread names it.
           runbook_url: docs/runbooks/StowageGroupNotSpread.md
       - alert: StowageRoleProbesFail
