@@ -27,11 +27,15 @@ sed -i -e "/^image:/,/^[^ ]/{s|^  registry: \"\"$|  registry: \"${REGISTRY:-}\"|
   "$work/stowage/values.yaml"
 "$helm" package "$work/stowage" --destination "$out" >/dev/null
 
+template() {
+  "$helm" template stowage "$out/stowage-$(<VERSION).tgz" --namespace "$NAMESPACE" --kube-version "$(default_k8s)" --no-hooks "$@"
+}
+
 # render FILE HELM_OPTION...
 render() {
   {
     cat <<YAML
-# Stowage $(<VERSION), rendered from its Helm chart. Install it with: kubectl apply -f $1
+# Stowage $(<VERSION), rendered from its Helm chart. See "Without Helm" in docs/start/install.md.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -39,9 +43,15 @@ metadata:
   labels:
     pod-security.kubernetes.io/enforce: restricted
 YAML
-    "$helm" template stowage "$out/stowage-$(<VERSION).tgz" --namespace "$NAMESPACE" --kube-version "$(default_k8s)" --no-hooks "${@:2}"
+    template "${@:2}"
   } >"$out/$1"
 }
-render stowage.yaml
+
+# The CRD has a file of its own, because kubectl delete -f with the programs' file would otherwise delete all groups.
+template --show-only templates/definitions.yaml >"$out/stowage-crd.yaml"
+render stowage-without-crd.yaml --set crds.install=false
 render stowage-scheduler.yaml --set operator.enabled=false --set crds.install=false
+render stowage-operator-without-crd.yaml --set scheduler.enabled=false --set crds.install=false
+# Installations that use these files must still find the CRD in them, or their GitOps tool would prune it.
+render stowage.yaml
 render stowage-operator.yaml --set scheduler.enabled=false

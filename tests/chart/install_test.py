@@ -19,6 +19,7 @@ import yaml
 import chart
 from cluster import LIMIT, Cluster, policy_options, refusals, wait_for
 from eviction_webhook import EvictionWebhook
+from harness.paste import Shell
 from rebalancer import Rebalancer
 from routing import Routing
 
@@ -122,14 +123,20 @@ class Install(EvictionWebhook, Rebalancer, Routing, unittest.TestCase):
 
     def let_go_of_groups(self):
         """No operator is there any more: what docs/start/install.md says then."""
-        self.k("delete", "sfg", "db", "--wait=false")
-        self.assertIn("db", self.k("get", "sfg", "-o", "name"))
         page = (chart.ROOT / "docs/start/install.md").read_text()
-        commands = re.search(r"### Groups that wait for an operator.*?```sh\n(.*?)```", page, re.DOTALL)[1]
-        chart.command("bash", "-euo", "pipefail", "-c", commands, env={
-            "KUBECONFIG": self.cluster.admin, "PATH": f"{pathlib.Path(self.cluster.kubectl).parent}:{os.environ['PATH']}"})
-        wait_for("the group's pods are gone", lambda: not self.k("get", "pods", "-l", "stowage.dev/group=db", "-o", "name"))
-        self.k("delete", "crd", "statefulgroups.stowage.dev", f"--timeout={LIMIT}s")
+        environment = {"KUBECONFIG": self.cluster.admin, "PATH": f"{pathlib.Path(self.cluster.kubectl).parent}:{os.environ['PATH']}"}
+        release, remove = (re.search(rf"### {heading}.*?```sh\n(.*?)```", page, re.DOTALL)[1]
+                           for heading in ("Groups that wait for an operator", "Remove the CRD"))
+        with Shell(environment, self.cluster.folder) as shell:
+            shell.run(release + remove)
+            self.assertEqual(self.k("get", "sfg", "db", "-o", "jsonpath={.metadata.finalizers[*]}{.metadata.deletionTimestamp}"),
+                             "stowage.dev/orderly-shutdown")
+            self.k("delete", "sfg", "db", "--wait=false")
+            self.assertIn("db", self.k("get", "sfg", "-o", "name"))
+            shell.run(release)
+            wait_for("the group's pods are gone", lambda: not self.k("get", "pods", "-l", "stowage.dev/group=db", "-o", "name"))
+            shell.run(remove, limit=LIMIT)
+        self.assertNotIn("statefulgroups", self.k("get", "crd", "-o", "name"))
 
     def objects(self, namespace):
         """All that there is in it, but for what every namespace has, and events, which go by themselves."""

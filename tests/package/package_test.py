@@ -43,7 +43,7 @@ def setUpModule() -> None:
     if OWN_ARCH not in TARBALLS:
         raise AssertionError(f"{OUT} has no tarball for {OWN_ARCH}. Type: make package")
     cluster = Cluster()
-    cluster.k("apply", "--warnings-as-errors", "-f", OUT / "stowage.yaml")
+    cluster.k("apply", "--warnings-as-errors", "-f", OUT / "stowage-crd.yaml", "-f", OUT / "stowage-without-crd.yaml")
 
 
 def with_token(account: str) -> dict:
@@ -188,7 +188,7 @@ class Deb(unittest.TestCase):
         root.write("/kubeconfig", json.dumps(cluster.config()))
         self.assertRegex(root.run("kubectl", "stowage", *COMPARE), PACKED)
         self.assertRegex(root.run("kubectl", "__complete", "stowage", "simu"), "^simulate\t")
-        # With the permissions that stowage.yaml gave.
+        # With the permissions that the manifests gave.
         root.write("/kubeconfig", json.dumps(with_token("stowage-scheduler")))
         self.assertRegex(root.schedules_a_pod(cluster, "new"), "^node-")
 

@@ -129,3 +129,10 @@ app.kubernetes.io/component: {{ .program }}
 {{- end -}}
 {{- toYaml $merged -}}
 {{- end -}}
+
+{{/* These annotations keep Helm, Argo CD and Flux from deleting a CRD, which would delete all its objects. */}}
+{{- define "stowage.keep" -}}
+helm.sh/resource-policy: keep
+argocd.argoproj.io/sync-options: Prune=false,Delete=false
+kustomize.toolkit.fluxcd.io/prune: disabled
+{{- end }}

@@ -21,7 +21,7 @@ metadata:
   labels: {{- include "stowage.labels" (dict "root" $) | nindent 4 }}
   annotations:
     # Keep the CRD after an uninstall, because the operators that create PodGroups fail without it.
-    helm.sh/resource-policy: keep
+    {{- include "stowage.keep" $ | nindent 4 }}
 spec:
   group: {{ dir $api }}
   scope: Namespaced

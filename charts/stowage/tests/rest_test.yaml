@@ -8,6 +8,8 @@ tests:
   - hasDocuments: {count: 1}
   - equal: {path: metadata.name, value: statefulgroups.stowage.dev}
   - equal: {path: 'metadata.annotations["helm.sh/resource-policy"]', value: keep}
+  - equal: {path: 'metadata.annotations["argocd.argoproj.io/sync-options"]', value: 'Prune=false,Delete=false'}
+  - equal: {path: 'metadata.annotations["kustomize.toolkit.fluxcd.io/prune"]', value: disabled}
   - equal: {path: 'metadata.labels["app.kubernetes.io/part-of"]', value: stowage}
 - it: deletes the CustomResourceDefinition with the release if configured
   template: definitions.yaml
@@ -26,6 +28,8 @@ tests:
   - hasDocuments: {count: 1}
   - equal: {path: metadata.name, value: podgroups.scheduling.volcano.sh}
   - equal: {path: 'metadata.annotations["helm.sh/resource-policy"]', value: keep}
+  - equal: {path: 'metadata.annotations["argocd.argoproj.io/sync-options"]', value: 'Prune=false,Delete=false'}
+  - equal: {path: 'metadata.annotations["kustomize.toolkit.fluxcd.io/prune"]', value: disabled}
 - it: renders extraObjects given as maps or strings
   template: extra_objects.yaml
   set:

@@ -1,0 +1,50 @@
+#!/usr/bin/env python3
+"""Undoing the guide's `kubectl apply` for the programs deletes no group, and no GitOps tool prunes the CRD."""
+
+import pathlib
+import re
+import subprocess
+import tempfile
+import unittest
+
+import yaml
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+CRD = "CustomResourceDefinition"
+KEPT = {
+    "helm.sh/resource-policy": "keep",
+    "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+    "kustomize.toolkit.fluxcd.io/prune": "disabled",
+}
+
+
+class Manifests(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        with tempfile.TemporaryDirectory() as out:
+            subprocess.run([ROOT / "scripts/package/manifests.sh", out], check=True)
+            loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+            cls.files = {
+                file.name: [item for item in yaml.load_all(file.read_text(), loader) if item]
+                for file in pathlib.Path(out).glob("*.yaml")
+            }
+
+    def test_the_guide_applies_the_crd_from_a_file_of_its_own(self) -> None:
+        applied = re.findall(r"-f build/package/(\S+)", (ROOT / "docs/start/install.md").read_text())
+        kinds = [{item["kind"] for item in self.files[name]} for name in applied]
+        self.assertEqual([found for found in kinds if CRD in found], [{CRD}])
+        self.assertIn("Deployment", set().union(*kinds))
+
+    def test_the_separate_files_have_the_objects_of_the_combined_ones(self) -> None:
+        for name in ("stowage", "stowage-operator"):
+            separate = self.files["stowage-crd.yaml"] + self.files[f"{name}-without-crd.yaml"]
+            self.assertCountEqual(separate, self.files[f"{name}.yaml"])
+
+    def test_the_crd_stays_in_the_released_files_and_is_not_pruned(self) -> None:
+        for name in ("stowage.yaml", "stowage-operator.yaml", "stowage-crd.yaml"):
+            annotations = [item["metadata"]["annotations"] for item in self.files[name] if item["kind"] == CRD]
+            self.assertEqual(annotations, [KEPT], name)
+
+
+if __name__ == "__main__":
+    unittest.main()
