@@ -6,6 +6,12 @@ spec:
   selector: {app: shop}
   ports: [{name: peer, port: 2380}]
 ---
+apiVersion: v1
+kind: Secret
+metadata: {name: shop}
+data:
+  password: {{ lookup "v1" "Secret" .Release.Namespace "shop" | dig "data" "password" (randAlphaNum 24 | b64enc) }}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {name: shop}
