@@ -280,7 +280,7 @@ class LifeCycle(unittest.TestCase):
         wait_for("the surge pod is pending", lambda: len(self.pods(held)) == 2)
 
         undo = (chart.ROOT / "docs/guides/savings.md").read_text().partition("## Undo it")[2]
-        for line in re.search(r"```sh\n(helm .*?)```", undo, re.DOTALL)[1].splitlines():
+        for line in re.search(r"```sh\n(helm .*?)```", undo, re.DOTALL)[1].split("&&"):
             self.run_printed(line)
         self.assertEqual(drain.wait(), 0)
         self.api.must("PATCH", f"/api/v1/nodes/{node}", {"spec": {"unschedulable": None}}, MERGE)
