@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 """Runs the commands of the pages on a real kube-apiserver with kube-controller-manager, kube-scheduler and 20 simulated nodes.
 
-A block of commands (```sh) under <!-- run --> is run as it stands, the blocks of a page in one shell, the pages of PAGES one after
-another. The lines of a text block under <!-- output --> must be in what the block before it prints, in that order; `...` stands
+A block of commands (```sh) under <!-- run --> is pasted as it stands, the blocks of a page into one shell, the pages of PAGES one after
+another. No command may fail, change the reader's own objects (bystanders.py) or leak a password. A block that deletes or overwrites
+something is first pasted with its first command failing, and must then delete nothing; blocks_test.py lets the other commands fail.
+The lines of a text block under <!-- output --> must be in what the block before it prints, in that order; `...` stands
 for anything. A block that only reads is read again until it prints them, since events and status come a moment later. What is different from a reader's cluster: simulated kubelets do not run the processes of pods. So after `helm install` the
 programs are started here, with the accounts, the configuration and the arguments of the release; the configuration follows its
 ConfigMap as a kubelet's volume does; and their ports 10259 and 8443 are free ones. The rebalancer's waits are shortened.
@@ -10,6 +12,7 @@ ConfigMap as a kubelet's volume does; and their ports 10259 and 8443 are free on
 tests/docs/run.py [--show] [BUILD_DIR [PAGE...]]     needs stowage-scheduler, stowage-operator and kubectl-stowage in it
   --show   what each block prints
 """
+import base64
 import json
 import os
 import pathlib
@@ -27,9 +30,13 @@ import yaml
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path[:0] = [str(ROOT / "scripts/lint"), str(ROOT / "tests/chart"), str(ROOT / "tests")]
 import docs  # noqa: E402
+from bystanders import Bystanders  # noqa: E402
 from cluster import policy_options  # noqa: E402
 from harness import Api  # noqa: E402
+from harness.leaks import leaks  # noqa: E402
+from harness.paste import Shell  # noqa: E402
 from harness.webhook import Webhook, free_port  # noqa: E402
+from losses import destructive  # noqa: E402
 
 SHOW = "--show" in sys.argv
 ARGUMENTS = [a for a in sys.argv[1:] if a != "--show"] if __name__ == "__main__" else []
@@ -37,7 +44,7 @@ BUILD = pathlib.Path(ARGUMENTS[0] if ARGUMENTS else "build/dev").resolve()
 CONTROLPLANE = str(ROOT / "tests/controlplane/controlplane.sh")
 TOOLS = str(ROOT / "tests/tools/tools.sh")
 PAGES = ("docs/guides/explain.md", "docs/start/quick-start.md", "docs/guides/savings.md", "docs/guides/operations.md", "docs/guides/placement.md", "docs/guides/migration.md",
-         "docs/reference/configuration.md", "docs/reference/versions.md", "docs/guides/jobs.md")
+         "docs/guides/statefulgroup.md", "docs/reference/configuration.md", "docs/reference/versions.md", "docs/guides/jobs.md")
 LIMIT = 300  # seconds that one block may take
 NAMESPACE = "stowage-system"
 
@@ -55,6 +62,7 @@ class Cluster:
     def __init__(self):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="stowage-docs."))
         self.bin = self.folder / "bin"
+        self.home = self.folder / "home"  # It stands for the reader's home, clone and /tmp.
         self.admin = self.folder / "cp/admin.kubeconfig"
         self.ports = {name: command("bash", "-c", f"source {ROOT}/scripts/lib/processes.sh && free_port")
                       for name in ("10259", "8443")}
@@ -69,6 +77,9 @@ class Cluster:
         command(CONTROLPLANE, "build", "all")
         command(TOOLS, "build", "helm")
         self.bin.mkdir()
+        self.home.mkdir()
+        for name in ("charts", "examples"):
+            (self.home / name).symlink_to(ROOT / name)
         for path in (command(CONTROLPLANE, "path", "kubectl"), command(TOOLS, "path", "helm"),
                      BUILD / "cmd/scheduler/stowage-scheduler", BUILD / "cmd/operator/stowage-operator",
                      BUILD / "cmd/kubectl-stowage/kubectl-stowage"):
@@ -99,6 +110,19 @@ class Cluster:
 
     def environment(self):
         return {**os.environ, "KUBECONFIG": str(self.admin), "TMPDIR": str(self.folder), "PATH": f"{self.bin}:{os.environ['PATH']}"}
+
+    def shell(self):
+        return Shell({**self.environment(), "HOME": str(self.home), "TMPDIR": str(self.home)}, self.home)
+
+    def with_ports(self, lines):
+        text = "\n".join(lines)
+        for port, free in self.ports.items():
+            text = text.replace(f"127.0.0.1:{port}", f"127.0.0.1:{free}")
+        return text
+
+    def passwords(self):
+        encoded = self.k("get", "secrets", "-A", "-o", "jsonpath={.items[*].data.password}")
+        return {base64.b64decode(word).decode() for word in encoded.split()}
 
     def start_release(self):
         """What the kubelets would do for the pods of both Deployments."""
@@ -181,39 +205,6 @@ class Cluster:
                 subprocess.run([*tool.split(), str(self.folder / folder)], capture_output=True, check=False)
 
 
-class Shell:
-    """One bash for the blocks of a page, so that what one sets the next has."""
-
-    def __init__(self, cluster):
-        self.cluster = cluster
-        self.bash = subprocess.Popen(["bash", "-euo", "pipefail"], cwd=ROOT, env=cluster.environment(), text=True,
-                                     stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-
-    def run(self, text):
-        """What it prints, and whether it ended well."""
-        for port, free in self.cluster.ports.items():
-            text = text.replace(f"127.0.0.1:{port}", f"127.0.0.1:{free}")
-        file = self.cluster.folder / "block.sh"
-        file.write_text(text + "\n")
-        self.bash.stdin.write(f"source {file} </dev/null\necho @@done\n")
-        self.bash.stdin.flush()
-        timer = threading.Timer(LIMIT, self.bash.kill)
-        timer.start()
-        lines = []
-        for line in self.bash.stdout:
-            if line == "@@done\n":
-                timer.cancel()
-                return "".join(lines), True
-            lines.append(line)
-        timer.cancel()
-        return "".join(lines), False
-
-    def close(self):
-        self.bash.stdin.close()
-        self.bash.wait(timeout=30)
-        self.bash.stdout.close()
-
-
 def missing(wanted, printed):
     """The first of the wanted lines that is not among the printed ones, after those before it."""
     have = iter(" ".join(line.split()) for line in printed.splitlines())
@@ -237,46 +228,68 @@ def printed_in_time(shell, block, wanted, printed):
         if line is None or not only_reads(block) or time.monotonic() > end:
             return line, printed
         time.sleep(0.5)  # between two looks
-        printed, _ = shell.run("\n".join(block))
+        printed = shell.run("\n".join(block))
 
 
 def too_wide(shell, block):
     """The lines that a terminal of 80 columns would wrap, of a block that only asks the plugin. Commands to copy may be longer."""
     if not all(re.match("kubectl stowage (status|history|rebalance|explain|simulate|check)", line) for line in docs.commands(block)):
         return []
-    printed, _ = shell.run("\n".join(["(export COLUMNS=80", *block, ")"]))
+    printed = shell.run("\n".join(["(export COLUMNS=80", *block, ")"]))
     return [line for line in printed.splitlines() if len(line) > 80 and not re.match(r"[ >-]*(kubectl|helm) (?!stowage:)", line)]
 
 
-def run_page(cluster, name):
+def paste_with_failure(shell, block):
+    """Lets the first command of a block fail, if a later one deletes or overwrites something."""
+    first, *later = docs.commands(block)
+    program = re.search(r"\b(kubectl|helm) [a-z]+", first)
+    if program and not first.endswith("||") and any(destructive(line) for line in later):
+        ran = shell.paste("\n".join(block), fail=program[0], limit=LIMIT).commands
+        if harm := [line for line in ran if destructive(line) and program[0] not in line]:
+            raise AssertionError(f"after `{program[0]}` had failed, the block went on with {harm}")
+
+
+def follow_release(cluster, bystanders, block):
+    """Does what the kubelets would do after the block's helm commands."""
+    lines = [line.strip() for line in block]
+    if any(re.match("helm (install|upgrade --install) stowage ", line) for line in lines):
+        cluster.start_release()
+        bystanders.add_groups()
+    elif any(re.match(r"helm upgrade stowage .*rebalancing\.mode=", line) for line in lines):
+        cluster.adapt_upgraded_release()
+    if any(line.startswith("helm uninstall stowage ") for line in lines):
+        cluster.end_programs()
+
+
+def run_page(cluster, bystanders, name):
     """How many blocks were run."""
-    count, block, printed, shell = 0, [], "", Shell(cluster)
-    try:
-        for number, language, above, lines in docs.Page(ROOT / name).blocks:
-            if language == "sh" and above == "<!-- run -->":
-                began = time.monotonic()
-                block = lines
-                printed, good = shell.run("\n".join(lines))
-                print(f"{name}:{number}: {time.monotonic() - began:.1f} s", flush=True)
-                if SHOW:
-                    print(printed)
-                if not good:
-                    raise SystemExit(f"{name}:{number}: failed, or not done within {LIMIT} s\n{printed}")
-                if wide := too_wide(shell, lines):
-                    raise SystemExit(f"{name}:{number}: wider than 80 columns: {wide}")
-                count += 1
-                if any(re.match("helm (install|upgrade --install) stowage ", line) for line in lines):
-                    cluster.start_release()
-                elif any(re.match(r"helm upgrade stowage .*rebalancing\.mode=", line) for line in lines):
-                    cluster.adapt_upgraded_release()
-                if any(line.startswith("helm uninstall stowage ") for line in lines):
-                    cluster.end_programs()
-            elif above == "<!-- output -->":
-                line, printed = printed_in_time(shell, block, lines, printed)
-                if line is not None:
-                    raise SystemExit(f"{name}:{number}: not printed: {line}\n--- what was printed:\n{printed}")
-    finally:
-        shell.close()
+    count, block, printed, passwords = 0, [], "", set()
+    with cluster.shell() as shell:
+        try:
+            for number, language, above, lines in docs.Page(ROOT / name).blocks:
+                if language == "sh" and above == "<!-- run -->":
+                    began = time.monotonic()
+                    block = cluster.with_ports(lines).splitlines()
+                    paste_with_failure(shell, block)
+                    printed = shell.run("\n".join(block), limit=LIMIT)
+                    print(f"{name}:{number}: {time.monotonic() - began:.1f} s", flush=True)
+                    if SHOW:
+                        print(printed)
+                    if wide := too_wide(shell, block):
+                        raise AssertionError(f"wider than 80 columns: {wide}")
+                    passwords |= cluster.passwords()
+                    if harm := bystanders.changes() + leaks(passwords, pathlib.Path(os.devnull), cluster.home):
+                        raise AssertionError("\n".join(harm))
+                    count += 1
+                    follow_release(cluster, bystanders, block)
+                elif above == "<!-- output -->":
+                    line, printed = printed_in_time(shell, block, lines, printed)
+                    if line is not None:
+                        raise AssertionError(f"not printed: {line}\n--- what was printed:\n{printed}")
+        except AssertionError as fault:
+            raise SystemExit(f"{name}:{number}: {fault}") from None
+    if harm := bystanders.changes() + leaks(passwords, cluster.folder / "cp/audit.log"):
+        raise SystemExit("\n".join([f"{name}:", *harm]))
     return count
 
 
@@ -319,7 +332,8 @@ def main():
     try:
         cluster.start()
         pages = ARGUMENTS[1:] or PAGES
-        count = sum(run_page(cluster, page) for page in pages)
+        bystanders = Bystanders(cluster.k)
+        count = sum(run_page(cluster, bystanders, page) for page in pages)
         if not count:
             raise SystemExit("no page has a block to run")
         objects = check_yaml(cluster) if pages is PAGES else 0
