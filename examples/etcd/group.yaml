@@ -1,4 +1,4 @@
-# Three etcd clusters of three members each: see README.md.
+# Three etcd clusters of three members each. This file alone has no TLS and accepts any client, so start as README.md says.
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: etcd, namespace: etcd}

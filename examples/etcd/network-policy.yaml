@@ -1,4 +1,4 @@
-# Optional. It cuts off every client without the label below, so label your clients first.
+# This cuts off every client without the label below. If the group is running, label its clients first.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: etcd}
@@ -7,9 +7,13 @@ spec:
     matchLabels: {stowage.dev/group: etcd}
   policyTypes: [Ingress]
   ingress:
-  # Clients in this namespace.
+  # Clients in this namespace, and in namespaces that have the label too.
   - from:
     - podSelector:
+        matchLabels: {etcd-client: "true"}
+    - namespaceSelector:
+        matchLabels: {etcd-client: "true"}
+      podSelector:
         matchLabels: {etcd-client: "true"}
     ports: [{port: 2379}]
   # The other members.

@@ -36,6 +36,8 @@ spec:
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
         # Namespace and name of the operator's service account, as the chart installs it.
         - {name: OPERATOR_ACCOUNT, value: "stowage-system:stowage-operator"}
+        # Without this Secret, the members accept any client.
+        - {name: PASSWORD, valueFrom: {secretKeyRef: {name: log, key: password, optional: true}}}
         ports:
         - {name: http, containerPort: 7070}
         readinessProbe:

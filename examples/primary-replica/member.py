@@ -5,10 +5,12 @@ The holder of a Lease is the primary, and the number of the Lease's transitions 
 A member becomes primary only if a majority confirms that no member has more lines. Therefore an accepted line survives the loss
 of any minority.
 
-Between members: GET /status, POST /replicate. For clients: POST /append, GET /log. For the kubelet: GET /ready. For the
-operator, with its token: GET /v1/role, POST /v1/{switchover,pre-disruption,post-restart} (docs/reference/hooks.md).
+Between members: GET /status, POST /replicate. For clients: POST /append, GET /log. Those that carry lines need the
+password as a bearer token. For the kubelet: GET /ready. For the operator, with its token:
+GET /v1/role, POST /v1/{switchover,pre-disruption,post-restart} (docs/reference/hooks.md).
 """
 import datetime
+import hmac
 import http.client
 import http.server
 import json
@@ -28,6 +30,7 @@ ADDRESS, PORT = os.environ["POD_IP"], 7070
 PEERS = f"{os.environ['STOWAGE_PEERS_SERVICE']}.{NAMESPACE}.svc"
 LEASE = f"{os.environ['STOWAGE_GROUP']}-{os.environ['STOWAGE_SHARD']}"
 OPERATOR = os.environ.get("OPERATOR_ACCOUNT", "")
+PASSWORD = os.environ.get("PASSWORD", "")
 DATA = pathlib.Path(os.environ.get("DATA", "/data")) / "log"
 LEASE_SECONDS = 5  # how long other members wait for a primary that does not renew its Lease
 ACT_SECONDS = 3  # how long a primary acts without a renewal: it must stop before another member can start
@@ -253,7 +256,7 @@ class Member:
                 self.changed.wait(0.3)
                 return
         status, answer = call("POST", f"http://{leader}.{PEERS}:{PORT}/replicate",
-                              {"who": ME, "length": length, "lastTerm": last_term})
+                              {"who": ME, "length": length, "lastTerm": last_term}, {"Authorization": f"Bearer {PASSWORD}"})
         if status != 200:
             time.sleep(RETRY_SECONDS)
             return
@@ -381,6 +384,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
         except (OSError, ValueError, KeyError):
             return False
 
+    def has_password(self):
+        given = self.headers.get("Authorization", "")
+        return not PASSWORD or hmac.compare_digest(given.encode(), f"Bearer {PASSWORD}".encode())
+
     def do_GET(self):
         if self.path == "/v1/role":
             self.answer(*(MEMBER.role() if self.is_allowed() else (401, {})))
@@ -389,6 +396,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 state = {"primary": MEMBER.acts(), "term": MEMBER.term, "place": MEMBER.log.place(),
                          "inStep": sorted(MEMBER.in_step())}
             self.answer(200, state)
+        elif self.path == "/log" and not self.has_password():
+            self.answer(401, {})
         elif self.path == "/log":
             with MEMBER.changed:
                 text = "".join(f"{line[1]}\n" for line in MEMBER.log.lines)
@@ -403,7 +412,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         hooks = {"/v1/switchover": MEMBER.switchover, "/v1/pre-disruption": MEMBER.pre_disruption,
                  "/v1/post-restart": MEMBER.post_restart}
         try:
-            if self.path == "/append":
+            if self.path in ("/append", "/replicate") and not self.has_password():
+                self.answer(401, {})
+            elif self.path == "/append":
                 why = MEMBER.append(body.decode().strip())
                 self.answer(503 if why else 200, {"message": why} if why else {})
             elif self.path == "/replicate":

@@ -55,7 +55,11 @@ data:
           if new=$(getent ahosts "$host" | sed -n '1s/ .*//p') && [[ $new != "$old" ]]; then ask "$POD_IP" cluster meet "$new" 6379; fi
         done || true
       done &
-      exec valkey-server /recipe/valkey.conf --requirepass "$VALKEYCLI_AUTH" --primaryauth "$VALKEYCLI_AUTH" \
+      # The password does not protect the cluster's bus, where any server could join and take slots. A certificate does.
+      bus=()
+      [[ ! -e /bus/tls.pem ]] || bus=(--tls-cluster yes --cluster-port 16379
+        --tls-cert-file /bus/tls.pem --tls-key-file /bus/tls.pem --tls-ca-cert-file /bus/tls.pem)
+      exec valkey-server /recipe/valkey.conf --requirepass "$VALKEYCLI_AUTH" --primaryauth "$VALKEYCLI_AUTH" "${bus[@]}" \
         --bind "$POD_IP" --cluster-announce-ip "$POD_IP" --cluster-announce-hostname "$POD_NAME.$domain"
     }
     role() {
@@ -175,5 +179,7 @@ spec:
         readinessProbe: {exec: {command: [sh, -c, 'valkey-cli -e -h "$POD_IP" ping']}, periodSeconds: 5, timeoutSeconds: 5}
         resources: {requests: {cpu: 100m, memory: 256Mi}}
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-        volumeMounts: [{name: data, mountPath: /data}, {name: recipe, mountPath: /recipe}]
-      volumes: [{name: recipe, configMap: {name: valkey-cluster}}]
+        volumeMounts: [{name: data, mountPath: /data}, {name: recipe, mountPath: /recipe}, {name: bus, mountPath: /bus}]
+      volumes:
+      - {name: recipe, configMap: {name: valkey-cluster}}
+      - {name: bus, secret: {secretName: valkey-cluster-bus, optional: true}}

@@ -1,4 +1,4 @@
-# Optional. It cuts off every client without the label below, so label your clients first.
+# This cuts off every client without the label below. If the group is running, label its clients first.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: zookeeper}
@@ -7,9 +7,13 @@ spec:
     matchLabels: {stowage.dev/group: zookeeper}
   policyTypes: [Ingress]
   ingress:
-  # Clients in this namespace.
+  # Clients in this namespace, and in namespaces that have the label too.
   - from:
     - podSelector:
+        matchLabels: {zookeeper-client: "true"}
+    - namespaceSelector:
+        matchLabels: {zookeeper-client: "true"}
+      podSelector:
         matchLabels: {zookeeper-client: "true"}
     ports: [{port: 2181}]
   # The other members, and the backup Job, which follows the leader without a vote.

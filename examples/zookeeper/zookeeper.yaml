@@ -52,8 +52,8 @@ data:
       local at output
       at=$(leader) || return
       [[ $at != *:* ]] || at=[$at]:2181
-      output=$(printf 'addauth digest super:%s\nreconfig %s\nquit\n' "$PASSWORD" "$*" | zkCli.sh -server "$at" 2>&1) || true
-      if grep -qE 'Insufficient permission|Authentication is not valid' <<< "$output"; then
+      output=$(printf 'addauth digest super:%s\nreconfig %s\nquit\n' "$PASSWORD" "$*" | bash /recipe/cli.sh -server "$at" 2>&1) || true
+      if grep -qE 'Insufficient permission|Authentication is not valid|AuthFailed' <<< "$output"; then
         echo "the leader rejects this pod's password. After a change of the Secret, restart the group"
       else
         grep -vE 'INFO|Watch|WATCH|Exiting|^$' <<< "$output" | tail -n 5
@@ -98,6 +98,46 @@ data:
       set -o pipefail
       zookeeper_tool SnapshotFormatter "$1" | sed -nE '\,^/zookeeper(/|$),d; \,^/.,p' | wc -l
     )
+  authentication.sh: |
+    # Clients and members log in with SASL. ZooKeeper's scheme "digest" would not do, because it accepts every password.
+
+    # jaas_section NAME KEY=VALUE...
+    jaas_section() {
+      echo "$1 { org.apache.zookeeper.server.auth.DigestLoginModule required"
+      printf '%s\n' "${@:2}" | sed -E 's/["\]/\\&/g; s/=(.*)/="\1"/'
+      echo "; };"
+    }
+
+    # configure_authentication ZOO-CFG appends to that file, and exports SERVER_JVMFLAGS. Without passwords, the server stays open.
+    # A running ensemble needs three restarts, so that old and new members always understand each other. With the TRANSITION
+    # "accept", a member accepts logins. With "send", it also logs in at the others. Without a TRANSITION, it requires logins.
+    configure_authentication() {
+      rm -f /tmp/server.jaas /tmp/client.jaas
+      [[ -n ${CLIENT_PASSWORD:-}${MEMBER_PASSWORD:-} ]] || return 0
+      : "${CLIENT_PASSWORD:?the Secret has no key client-password}" "${MEMBER_PASSWORD:?the Secret has no key member-password}"
+      local sends=true requires=true
+      case ${TRANSITION:-} in
+        accept) sends=false requires=false ;;
+        send) requires=false ;;
+      esac
+      (
+        umask 077
+        {
+          jaas_section Server "user_client=$CLIENT_PASSWORD"
+          jaas_section QuorumServer "user_member=$MEMBER_PASSWORD"
+          jaas_section QuorumLearner username=member "password=$MEMBER_PASSWORD"
+        } > /tmp/server.jaas
+        [[ $sends == false ]] || jaas_section Client username=client "password=$CLIENT_PASSWORD" > /tmp/client.jaas
+      )
+      printf '%s\n' authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider quorum.auth.enableSasl=true \
+        "quorum.auth.learnerRequireSasl=$sends" "quorum.auth.serverRequireSasl=$requires" \
+        "sessionRequireClientSASLAuth=$requires" >> "$1"
+      export SERVER_JVMFLAGS="-Djava.security.auth.login.config=/tmp/server.jaas ${SERVER_JVMFLAGS:-}"
+    }
+  cli.sh: |
+    # Runs zkCli.sh with the client's login, if this member has one.
+    [[ ! -e /tmp/client.jaas ]] || export CLIENT_JVMFLAGS="-Djava.security.auth.login.config=/tmp/client.jaas ${CLIENT_JVMFLAGS:-}"
+    exec zkCli.sh "$@"
   volume.sh: |
     # What the volume holds. The host names in its configuration tell whose volume it is.
 
@@ -169,6 +209,7 @@ data:
     # one that lacks writes. So it waits until it can join a leader, seed an ensemble, or bootstrap an empty one.
     . /recipe/functions.sh
     . /recipe/tools.sh
+    . /recipe/authentication.sh
     . /recipe/volume.sh
     . /recipe/seeding.sh
     kind='' history='' seeding='' data_seen='' chosen=''
@@ -248,6 +289,7 @@ data:
     fi
     grep -qsx "$my_id" /data/myid || echo "$my_id" > /data/myid
     { cat /recipe/zoo.cfg; echo "dynamicConfigFile=$dynamic"; } > /data/conf/next.cfg
+    configure_authentication /data/conf/next.cfg
     sync /data/myid /data/conf/*
     mv /data/conf/next.cfg /data/conf/zoo.cfg
     rm -f /tmp/waiting /tmp/consent /tmp/reseed /data/bootstrap
@@ -496,6 +538,12 @@ spec:
         # The members whose volumes may hold restored data.
         - {name: OLDER_CLAIMS, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['stowage.dev/older-claims']"}}}
         - {name: PASSWORD, valueFrom: {secretKeyRef: {name: zookeeper, key: password}}}
+        # Without these passwords, the ensemble accepts anybody. README.md shows how a running one gets them.
+        - {name: CLIENT_PASSWORD, valueFrom: {secretKeyRef: {name: zookeeper, key: client-password, optional: true}}}
+        - {name: MEMBER_PASSWORD, valueFrom: {secretKeyRef: {name: zookeeper, key: member-password, optional: true}}}
+        - {name: TRANSITION, valueFrom: {secretKeyRef: {name: zookeeper, key: transition, optional: true}}}
+        # Otherwise zkServer.sh lets other hosts connect to the port of JMX.
+        - {name: JMXLOCALONLY, value: "true"}
         ports:
         - {name: client, containerPort: 2181}
         - {name: quorum, containerPort: 2888}

@@ -24,8 +24,8 @@ import downloads
 # Patroni has the version of the image in examples/. Valkey has its minor version, and PostgreSQL its major version.
 CONDA = {"valkey": ["valkey-server=9.1.0"], "postgresql": ["postgresql=17", "python=3.12", "pip", "jq"]}
 PYPI = {
-    "postgresql": ["patroni[kubernetes]==4.0.4", "psycopg2-binary==2.9.10", "dumb-init==1.2.5.post1"],
-    "clients": ["valkey==6.1.1", "pg8000==1.31.5", "kazoo==2.10.0"],
+    "postgresql": ["patroni[kubernetes]==4.1.0", "psycopg2-binary==2.9.10", "dumb-init==1.2.5.post1"],
+    "clients": ["valkey==6.1.1", "pg8000==1.31.5", "kazoo==2.10.0", "pure-sasl==0.6.2"],
 }
 # The tests start many short-lived JVMs, for which the optimising compiler costs more than it saves.
 JAVA_FLAGS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData"

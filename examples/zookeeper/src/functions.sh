@@ -30,8 +30,8 @@ reconfig() {
   local at output
   at=$(leader) || return
   [[ $at != *:* ]] || at=[$at]:2181
-  output=$(printf 'addauth digest super:%s\nreconfig %s\nquit\n' "$PASSWORD" "$*" | zkCli.sh -server "$at" 2>&1) || true
-  if grep -qE 'Insufficient permission|Authentication is not valid' <<< "$output"; then
+  output=$(printf 'addauth digest super:%s\nreconfig %s\nquit\n' "$PASSWORD" "$*" | bash /recipe/cli.sh -server "$at" 2>&1) || true
+  if grep -qE 'Insufficient permission|Authentication is not valid|AuthFailed' <<< "$output"; then
     echo "the leader rejects this pod's password. After a change of the Secret, restart the group"
   else
     grep -vE 'INFO|Watch|WATCH|Exiting|^$' <<< "$output" | tail -n 5

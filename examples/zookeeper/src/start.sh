@@ -5,6 +5,8 @@
 . /recipe/functions.sh
 # shellcheck source=examples/zookeeper/src/tools.sh
 . /recipe/tools.sh
+# shellcheck source=examples/zookeeper/src/authentication.sh
+. /recipe/authentication.sh
 # shellcheck source=examples/zookeeper/src/volume.sh
 . /recipe/volume.sh
 # shellcheck source=examples/zookeeper/src/seeding.sh
@@ -86,6 +88,7 @@ else
 fi
 grep -qsx "$my_id" /data/myid || echo "$my_id" > /data/myid
 { cat /recipe/zoo.cfg; echo "dynamicConfigFile=$dynamic"; } > /data/conf/next.cfg
+configure_authentication /data/conf/next.cfg
 sync /data/myid /data/conf/*
 mv /data/conf/next.cfg /data/conf/zoo.cfg
 rm -f /tmp/waiting /tmp/consent /tmp/reseed /data/bootstrap

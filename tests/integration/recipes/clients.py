@@ -7,6 +7,7 @@ import base64
 import http.client
 import json
 import logging
+import ssl
 import sys
 from collections.abc import Callable
 
@@ -22,8 +23,11 @@ logging.getLogger("kazoo").setLevel(logging.CRITICAL + 1)
 
 
 class Etcd:
-    def __init__(self, address: str, timeout: float, _password: str = "") -> None:
-        self.line = http.client.HTTPConnection(address, 2379, timeout=timeout)
+    def __init__(self, address: str, timeout: float, _password: str = "", tls: ssl.SSLContext | None = None) -> None:
+        if tls:
+            self.line = http.client.HTTPSConnection(address, 2379, timeout=timeout, context=tls)
+        else:
+            self.line = http.client.HTTPConnection(address, 2379, timeout=timeout)
 
     def call(self, verb: str, **fields: str) -> dict:
         body = {name: base64.b64encode(text.encode()).decode() for name, text in fields.items()}
@@ -100,11 +104,17 @@ class Postgresql:
         self.line.close()
 
 
+def zookeeper_login(password: str) -> dict[str, str] | None:
+    return {"mechanism": "DIGEST-MD5", "username": "client", "password": password} if password else None
+
+
 class Zookeeper:
-    def __init__(self, address: str, timeout: float, _password: str = "") -> None:
+    def __init__(self, address: str, timeout: float, password: str = "") -> None:
         self.timeout = timeout
         self.line = kazoo.client.KazooClient(
-            f"[{address}]:2181" if ":" in address else f"{address}:2181", connection_retry={"max_tries": 0}
+            f"[{address}]:2181" if ":" in address else f"{address}:2181",
+            connection_retry={"max_tries": 0},
+            sasl_options=zookeeper_login(password),
         )
         self.line.start(timeout)
 

@@ -19,7 +19,7 @@ from api_server import CONTROLPLANE, ROOT, Api, ControlPlane, run, wait_for
 CONTROLLERS = (
     "disruption-controller,garbage-collector-controller,persistentvolume-binder-controller,statefulset-controller,"
     "persistentvolume-protection-controller,persistentvolumeclaim-protection-controller,serviceaccount-controller,"
-    "root-ca-certificate-publisher-controller,job-controller"
+    "root-ca-certificate-publisher-controller,job-controller,namespace-controller"
 )
 LOST_NODES = (
     ",node-lifecycle-controller,taint-eviction-controller,pod-garbage-collector-controller",
@@ -168,16 +168,18 @@ class Cluster:
     def kubectl(self, *words: object) -> str:
         return run(*self.kubectl_words, *words)
 
-    def shell(self, script: str, folder: pathlib.Path = ROOT, **variables: str) -> str:
-        """Runs commands as a user types them, including kubectl exec and kubectl stowage."""
-        environment = {
+    def environment(self) -> dict[str, str]:
+        """With these variables, a user's commands reach the cluster, including kubectl exec and kubectl stowage."""
+        return {
             "PATH": f"{self.folder}/bin:{self.build}/cmd/kubectl-stowage:{os.environ['PATH']}",
             "KUBECTL": self.kubectl_words[0],
             "KUBECONFIG": self.kubectl_words[2],
             "STANDIN_ADDRESS": self.nodes_address(),
-            **variables,
         }
-        assignments = [f"{name}={value}" for name, value in environment.items()]
+
+    def shell(self, script: str, folder: pathlib.Path = ROOT, **variables: str) -> str:
+        """Runs commands up to the first error."""
+        assignments = [f"{name}={value}" for name, value in (self.environment() | variables).items()]
         return run("env", "--chdir", folder, *assignments, "bash", "--norc", "-euo", "pipefail", "-c", script)
 
     def apply(self, namespace: str, objects: list[Object]) -> None:

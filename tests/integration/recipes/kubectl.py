@@ -16,7 +16,7 @@ def execute(flags: list[str], command: list[str]) -> None:
     parser.add_argument("-i", "--stdin", action="store_true")
     given = parser.parse_args(flags)
     nodes = http.client.HTTPConnection(os.environ["STANDIN_ADDRESS"])
-    nodes.request("GET", f"/containers/{given.namespace}/{given.pod}/{given.container}")
+    nodes.request("GET", f"/containers/{given.namespace}/{given.pod.removeprefix('pod/')}/{given.container}")
     if (answer := nodes.getresponse()).status != 200:
         sys.exit(answer.read().decode())
     container = json.load(answer)

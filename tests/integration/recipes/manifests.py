@@ -18,12 +18,12 @@ FORMER = pathlib.Path(os.environ.get("STOWAGE_RECIPES_FORMER") or pathlib.Path(_
 
 def example(system: str, folder: pathlib.Path = EXAMPLES) -> list[Object]:
     """The group is the last object."""
-    objects = [
-        one
-        for file in sorted((folder / system).glob("*.yaml"))
-        if file.name not in ("kustomization.yaml", "network-policy.yaml")
-        for one in yaml.safe_load_all(file.read_text())
-    ]
+    if system == "etcd-tls":
+        texts = [run(run(CONTROLPLANE, "path", "kubectl"), "kustomize", folder / system)]
+    else:
+        files = sorted((folder / system).glob("*.yaml"))
+        texts = [file.read_text() for file in files if file.name not in ("kustomization.yaml", "network-policy.yaml")]
+    objects = [one for text in texts for one in yaml.safe_load_all(text)]
     for one in objects:
         one["metadata"].pop("namespace", None)
     objects[-1]["spec"]["shards"] = 1
@@ -86,10 +86,12 @@ def static_zookeeper(pod: Object, name: str) -> None:
     script = """
         . /recipe/functions.sh
         . /recipe/volume.sh
+        . /recipe/authentication.sh
         until resolves_to_me "$(host_of "$STOWAGE_ORDINAL")"; do sleep 1; done
         echo "$my_id" > /data/myid
         { grep -v reconfigEnabled /recipe/zoo.cfg; entry 0; entry 1; entry 2; } > /tmp/zoo.cfg
         export SERVER_JVMFLAGS="-Djava.security.properties=/recipe/java.security"
+        configure_authentication /tmp/zoo.cfg
         exec zkServer.sh start-foreground /tmp/zoo.cfg
     """
     pod["containers"][0]["command"] = ["bash", "-ec", script]

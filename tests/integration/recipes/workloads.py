@@ -9,6 +9,7 @@ import json
 import os
 import pathlib
 import socket
+import ssl
 import tempfile
 import threading
 import time
@@ -43,8 +44,13 @@ class Workload:
         namespace: str = "",
         replicas: int = 3,
         change: Callable[[list[Object]], None] = lambda objects: None,
+        tls: bool = False,
     ) -> None:
-        """Workloads of one system and kind share a pool of nodes. `change` edits the objects before they are applied."""
+        """Workloads of one system and kind share a pool of nodes. `change` edits the objects before they are applied.
+
+        With `tls`, a group of etcd is that of examples/etcd-tls.
+        """
+        self.tls = tls
         self.cluster, self.system, self.replicas, self.change = cluster, system, replicas, change
         self.pool = f"{system}-{self.kind.lower()}"
         self.name, self.namespace = name or system, namespace or self.pool
@@ -56,7 +62,29 @@ class Workload:
 
     def client(self, address: str, timeout: float) -> Any:
         options = {"members": lambda: self.replicas} if self.system == "valkey" else {}
-        return CLIENTS[self.system](address, timeout, self.password, **options)
+        if self.tls:
+            options["tls"] = self.client_certificate()
+        password = self.password if self.system != "zookeeper" or self.logins() else ""
+        return CLIENTS[self.system](address, timeout, password, **options)
+
+    def logins(self) -> dict[str, str]:
+        """The further keys of ZooKeeper's Secret. Groups of earlier recipes were created without them."""
+        if self.system != "zookeeper" or self.recipes != manifests.EXAMPLES:
+            return {}
+        return {"client-password": self.password, "member-password": self.password[::-1]}
+
+    def secret(self, name: str) -> dict[str, str]:
+        data = self.cluster.get(f"/api/v1/namespaces/{self.namespace}/secrets/{name}")["data"]
+        return {key: base64.b64decode(value).decode() for key, value in data.items()}
+
+    def client_certificate(self) -> ssl.SSLContext:
+        keys = self.secret(f"{self.name}-tls")
+        context = ssl.create_default_context(cadata=keys["ca.crt"])
+        context.check_hostname = False  # The client connects to addresses.
+        with tempfile.NamedTemporaryFile("w") as file:
+            print(keys["tls.crt"], keys["tls.key"], sep="\n", file=file, flush=True)
+            context.load_cert_chain(file.name)
+        return context
 
     def pods(self) -> list[Object]:
         return sorted(self.cluster.pods(self.namespace, self.labels), key=lambda pod: pod["metadata"]["name"])
@@ -83,7 +111,9 @@ class Workload:
 
     def create_namespace(self) -> None:
         self.cluster.apply("default", [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": self.namespace}}])
-        self.set_secret({"password": self.password})
+        self.set_secret({"password": self.password} | self.logins())
+        if self.tls:
+            self.cluster.shell(f"examples/etcd-tls/store-certificates.sh {self.namespace} {self.name} 3")
 
     def create(self) -> None:
         self.create_namespace()
@@ -155,7 +185,11 @@ class Group(Workload):
     kind, api, label = "StatefulGroup", "stowage.dev/v1alpha1", "stowage.dev/group"
 
     def objects(self) -> list[Object]:
-        return manifests.example(self.system, self.recipes)
+        if not self.tls:
+            return manifests.example(self.system, self.recipes)
+        objects = manifests.example("etcd-tls", self.recipes)
+        objects[-1]["spec"]["template"]["spec"]["volumes"][-1]["secret"]["secretName"] = f"{self.name}-tls"
+        return objects
 
     def leader(self) -> Object | None:
         return next(iter(self.cluster.pods(self.namespace, self.labels | {ROLE: self.leader_role})), None)

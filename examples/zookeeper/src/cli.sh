@@ -1,0 +1,4 @@
+#!/bin/bash
+# Runs zkCli.sh with the client's login, if this member has one.
+[[ ! -e /tmp/client.jaas ]] || export CLIENT_JVMFLAGS="-Djava.security.auth.login.config=/tmp/client.jaas ${CLIENT_JVMFLAGS:-}"
+exec zkCli.sh "$@"
