@@ -49,11 +49,13 @@ data:
         retry_timeout: 9
         postgresql: {use_pg_rewind: true}
       initdb: [data-checksums, {encoding: UTF8}, {locale: C.UTF-8}]
+      post_bootstrap: psql -Xq -f /recipe/client-role.sql
     postgresql:
       data_dir: /data/pgdata
       pgpass: /tmp/pgpass
       use_unix_socket: true
       pre_promote: sh /recipe/pre-promote.sh
+      callbacks: {on_start: sh /recipe/disconnect.sh, on_role_change: sh /recipe/disconnect.sh}
       parameters:
         unix_socket_directories: /tmp
         # The WAL that the primary keeps for a standby that is down. Without a limit it fills the volume.
@@ -99,6 +101,7 @@ data:
     SELECT format('CREATE ROLE %I', :'replication') WHERE to_regrole(quote_ident(:'replication')) IS NULL \gexec
     ALTER ROLE CURRENT_USER PASSWORD :'superuser_password';
     ALTER ROLE :"replication" LOGIN REPLICATION PASSWORD :'replication_password';
+    \i /recipe/client-role.sql
     """
 
 
@@ -770,6 +773,19 @@ data:
         if database(data):
             target = data.rename(f"{data}.{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}")
             print(f"another member has seeded the group, so this member's data was moved to {target}", flush=True)
+  client-role.sql: |
+    -- Gives clients the role app, which is no superuser, and a database of that name. Without APP_PASSWORD, it does nothing.
+    \set ON_ERROR_STOP on
+    \set password `printenv APP_PASSWORD || true`
+    SELECT :'password' <> '' AS has_password \gset
+    \if :has_password
+      SET log_statement = none;
+      SET log_min_duration_statement = -1;
+      SET log_min_error_statement = panic;
+      SELECT 'CREATE ROLE app LOGIN' WHERE to_regrole('app') IS NULL \gexec
+      ALTER ROLE app PASSWORD :'password';
+      SELECT 'CREATE DATABASE app OWNER app' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = 'app') \gexec
+    \endif
   seed.sh: |
     # Makes this member the primary of a group that has none, even if another volume may have newer data.
     exec python3 /recipe/start.py seed
@@ -816,6 +832,27 @@ data:
         [ -z "$is_named" ] || refuse "the standby $standby does not answer, and may have newer data"
       fi
     done
+  disconnect.sh: |
+    # Clients can reach a former primary until their node routes the primary's Service to the new one. Their pools would keep these
+    # connections, although every write fails. So this closes them for some time, because kube-proxy may need ten seconds.
+    # Patroni runs this with the event and the member's role, and kills it at the next event.
+    has_primary_label() { grep -qsx primary /stowage/pod/role; }
+
+    # Running queries and open transactions continue. So do the short sessions of pre-promote.sh, on which a safe failover depends.
+    close_connections() {
+      psql -XAtq -U postgres -d postgres -c "SELECT format('closed %s connections, because this member is no longer the primary',
+          count(pg_terminate_backend(pid)))
+        FROM pg_stat_activity
+        WHERE pg_is_in_recovery() AND backend_type = 'client backend' AND client_addr IS NOT NULL
+          AND state IN ('idle', 'idle in transaction (aborted)') AND backend_start < now() - interval '1 second'
+        HAVING count(*) > 0"
+    }
+
+    [ "$2" = replica ] || exit 0
+    [ "$1" = on_role_change ] || has_primary_label || exit 0
+    # The label stays while the operator is down, and seems to stay while this node cannot reach the API server.
+    while has_primary_label; do sleep 2; close_connections; done
+    for pause in 2 2 4 8; do sleep $pause; close_connections; done
   pre-stop.sh: |
     # A failover needs the votes of the synchronous standbys. So a member that will not return keeps running until the
     # primary no longer counts on it. Patroni itself waits only a few seconds, which is too short if the primary fails.
@@ -953,8 +990,10 @@ spec:
 
         # The primary lists a standby for a minute after its link has failed, and its shutdown would wait for that standby while
         # clients cannot write. So each standby must confirm some WAL first. txid_current() writes some in an idle database.
+        # The stream of a member that is being copied confirms WAL only rarely, but at once in a shutdown. Patroni starts the copy again.
         require_live_standbys() {
-          positions="SELECT application_name, pid, flush_lsn FROM pg_stat_replication WHERE usename = 'standby' AND state = 'streaming'"
+          positions="SELECT application_name, pid, flush_lsn FROM pg_stat_replication
+            WHERE usename = 'standby' AND state = 'streaming' AND application_name <> 'pg_basebackup'"
           before=$(psql -XAtq -U postgres -d postgres -c "$positions" -c "SELECT FROM txid_current()") || return 0
           for _ in $(seq 25); do
             silent=$(psql -XAtq -U postgres -d postgres -c "$positions" | grep . | grep -xF "$before") || return 0
@@ -972,7 +1011,8 @@ spec:
         require_current_voters
         require_live_standbys
 
-        # Patroni chooses unless the user has named a member, because the other standbys then follow the winner sooner.
+        # Patroni chooses, because the other standbys then follow the winner sooner. The candidate counts only if a user has named it,
+        # or if another standby is about to stop.
         request="\"leader\": \"$PATRONI_NAME\""
         case $STOWAGE_OPERATION_ID in */SwitchoverTo/*)
           candidate=$STOWAGE_CANDIDATE
@@ -1094,10 +1134,12 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: postgresql
-        image: ghcr.io/zalando/spilo-17:4.0-p3
+        image: ghcr.io/zalando/spilo-18:4.1-p2
         # start.py becomes Patroni, which as process 1 can deadlock in its handler of SIGCHLD.
         command: [dumb-init, --single-child, python3, /recipe/start.py]
         env:
+        # The image has several major versions of PostgreSQL. This chooses 17.
+        - {name: PATH, value: "/usr/lib/postgresql/17/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"}
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
         - {name: PGHOST, value: /tmp}
         - {name: OLDER_CLAIMS, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['stowage.dev/older-claims']"}}}
@@ -1114,13 +1156,22 @@ spec:
         - {name: PATRONI_REPLICATION_PASSWORD, valueFrom: *password}
         # Patroni hides its own variables from pre-promote.sh.
         - {name: SUPERUSER_PASSWORD, valueFrom: *password}
+        - {name: APP_PASSWORD, valueFrom: {secretKeyRef: {name: postgresql-app, key: password, optional: true}}}
         ports:
         - {name: postgresql, containerPort: 5432}
         - {name: patroni, containerPort: 8008}
         lifecycle:
           preStop: {exec: {command: [sh, /recipe/pre-stop.sh]}}
+        # A standby is ready while PostgreSQL runs. Since Patroni 4.1, /readiness alone would fail on all standbys
+        # during a failover or a large write.
         readinessProbe:
-          httpGet: {path: /readiness, port: patroni}
+          exec:
+            command:
+            - sh
+            - -c
+            - |
+              case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
+              curl -fs --noproxy '*' "http://$api/readiness" || curl -fs --noproxy '*' "http://$api/health"
           periodSeconds: 2
           timeoutSeconds: 5
         resources:

@@ -30,6 +30,7 @@ SET log_min_error_statement = panic;
 SELECT format('CREATE ROLE %I', :'replication') WHERE to_regrole(quote_ident(:'replication')) IS NULL \gexec
 ALTER ROLE CURRENT_USER PASSWORD :'superuser_password';
 ALTER ROLE :"replication" LOGIN REPLICATION PASSWORD :'replication_password';
+\i /recipe/client-role.sql
 """
 
 
