@@ -396,6 +396,9 @@ metrics:
   # readerRole: Whether to create a ClusterRole that may read /metrics; bind it to the service account of
   # Prometheus.
   readerRole: true
+  # readerToken: Whether to create a service account with that role and a Secret with its token, which the
+  # monitors then use. Grafana Alloy and OpenShift need this.
+  readerToken: false
   serviceMonitor:
     # enabled: ServiceMonitors for the Prometheus operator.
     enabled: false
@@ -409,7 +412,8 @@ metrics:
     relabelings: []
     # metricRelabelings: Relabelings of samples.
     metricRelabelings: []
-    # authorization: Credentials for /metrics; empty: the token of the Prometheus pod.
+    # authorization: Credentials for /metrics; empty: the Secret of readerToken, or else the token file of the
+    # Prometheus pod.
     authorization: {}
     # tlsConfig: How Prometheus verifies the certificate, such as {ca: {secret: {name: NAME, key: ca.crt}}};
     # empty: it does not, because the default certificate is self-signed.
@@ -427,7 +431,8 @@ metrics:
     relabelings: []
     # metricRelabelings: Relabelings of samples.
     metricRelabelings: []
-    # authorization: Credentials for /metrics, required: {credentials: {name: SECRET, key: KEY}}.
+    # authorization: Credentials for /metrics, required without readerToken: {credentials: {name: SECRET, key:
+    # KEY}}.
     authorization: {}
     # tlsConfig: How Prometheus verifies the certificate, such as {ca: {secret: {name: NAME, key: ca.crt}}};
     # empty: it does not, because the default certificate is self-signed.

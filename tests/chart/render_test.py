@@ -293,6 +293,11 @@ class Notes(unittest.TestCase):
         for flags in ((), ("--set=scheduler.allNamespaces=true",), ("--set=scheduler.existingConfigMap=mine",)):
             self.assertIn("Run kubectl stowage check after each installation and upgrade", self.notes(os.devnull, *flags))
 
+    def test_they_ask_for_a_binding_only_without_the_chart_s_token(self):
+        values = chart.CHART / "ci/monitoring-values.yaml"
+        self.assertIn("set metrics.readerToken=true", self.notes(values))
+        self.assertNotIn("clusterrolebinding", self.notes(values, "--set=metrics.readerToken=true"))
+
     def test_they_are_of_what_is_installed(self):
         first, waiting, groups = '"schedulerName":"stowage-scheduler"', "spec.schedulerName=stowage-scheduler,", "get statefulgroups --all-namespaces"
         ended = "docs/start/install.md#uninstall"

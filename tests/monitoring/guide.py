@@ -2,7 +2,7 @@
 """Follows the guide to monitoring with a real API server and a real Prometheus, and compares the output of its queries.
 
 Prometheus gets the page's configuration. There is no cluster DNS, so the test looks the names up among the chart's Services, and
-replaces them with the ports of two replicas on this machine. No Prometheus operator runs, so the test reads the objects for it.
+replaces them with the ports of two replicas on this machine. No Prometheus operator runs, so monitors.py turns its objects into jobs.
 
 tests/monitoring/guide.py [BUILD_DIR]     live.py runs it too
 """
@@ -17,13 +17,18 @@ import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "tests/docs"), str(ROOT / "tests")]
+import monitors
 import run as manual
 from harness.commands import run, wait_for
+from harness.leaks import leaks
+from harness.paste import Shell
 from harness.webhook import free_port
 
 PAGE = ROOT / "docs/guides/monitoring.md"
 BLOCKS = manual.docs.Page(PAGE).blocks
 NAMESPACE = manual.NAMESPACE
+COMMANDS = ["\n".join(lines) for _, language, _, lines in BLOCKS if language == "sh"]
+UPGRADE = f"helm upgrade stowage charts/stowage --namespace {NAMESPACE} --reset-then-reuse-values"
 WORKLOAD = """
 apiVersion: apps/v1
 kind: Deployment
@@ -53,7 +58,7 @@ def install(cluster: manual.Cluster) -> None:
     """The group has a member on each of the three nodes, so the figures do not depend on where the other pods run."""
     others = [name for name in cluster.k("get", "nodes", "-o", "name").split() if name[-2:] not in ("01", "02", "03")]
     cluster.k("delete", *others)
-    for kind in ("ServiceMonitor", "PrometheusRule"):
+    for kind in ("ServiceMonitor", "PodMonitor", "PrometheusRule"):
         cluster.k("create", "-f", "-", stdin=definition(kind))
     helm = (cluster.bin / "helm", "--kubeconfig", cluster.admin, "--namespace", NAMESPACE)
     run(*helm, "install", "stowage", ROOT / "charts/stowage", "--create-namespace", "--wait")
@@ -94,9 +99,9 @@ def start_prometheus(cluster: manual.Cluster) -> None:
     path.write_text(yaml.safe_dump(config))
     run(cluster.bin / "promtool", "check", "config", path)
     for job in config["scrape_configs"]:
+        assert job.pop("scrape_interval", "1m") == "30s", f"{job['job_name']} has another interval than the monitors"
         job["static_configs"] = [{"targets": replicas_behind(cluster, each)} for each in job.pop("dns_sd_configs")]
     path.write_text(yaml.safe_dump(config | {"global": {"scrape_interval": "1s", "evaluation_interval": "1s"}}))
-    cluster.ports["9090"] = free_port()
     flags = (f"--web.listen-address=127.0.0.1:{cluster.ports['9090']}", f"--storage.tsdb.path={cluster.folder}/tsdb")
     spawn(cluster, "prometheus", [cluster.bin / "prometheus", f"--config.file={path}", *flags])
 
@@ -110,37 +115,65 @@ def wait_for_scrapes(cluster: manual.Cluster) -> None:
     )
 
 
-def output_of(shell: manual.Shell, block: list[str]) -> str:
-    printed, succeeded = shell.run("\n".join(block))
-    assert succeeded, f"{block}\n{printed}"
-    return printed
+def output_of(cluster: manual.Cluster, shell: Shell, block: str) -> str:
+    return shell.run(block.replace("127.0.0.1:9090", f"127.0.0.1:{cluster.ports['9090']}"))
 
 
-def expect_output(shell: manual.Shell, block: list[str], wanted: list[str]) -> None:
+def expect_output(cluster: manual.Cluster, shell: Shell, block: str, wanted: list[str]) -> None:
     def matches() -> bool:
-        printed = output_of(shell, block).strip()
+        printed = output_of(cluster, shell, block).strip()
         return len(printed.splitlines()) == len(wanted) and manual.missing(wanted, printed) is None
 
     try:
         wait_for(f"the query prints {wanted}", matches, interval=0.5)
     finally:
-        print(output_of(shell, block), end="")
+        print(output_of(cluster, shell, block), end="")
 
 
-def follow_page(cluster: manual.Cluster) -> None:
-    shell, block = manual.Shell(cluster), []
-    try:
-        for _, language, above, lines in BLOCKS:
-            if language == "sh":
-                block = lines
-                output_of(shell, block)
-            elif language == "yaml":
-                start_prometheus(cluster)
-                wait_for_scrapes(cluster)
-            elif above == "<!-- output -->":
-                expect_output(shell, block, lines)
-    finally:
-        shell.close()
+def check_bystanders(cluster: manual.Cluster, shell: Shell) -> None:
+    """The page's commands fail beside other people's objects of the same names, and do not change them."""
+    for command, kind, name, flags in (
+        ("helm upgrade", ("secret", "generic"), monitors.READER, ("--from-literal=token=mine",)),
+        ("clusterrolebinding", ("clusterrolebinding",), "stowage-metrics", ("--clusterrole=view", "--user=other")),
+    ):
+        cluster.k("create", *kind, name, "-n", NAMESPACE, *flags)
+        read = ("get", kind[0], name, "-n", NAMESPACE, "-o", "json")
+        before = cluster.k(*read)
+        assert shell.paste(next(block for block in COMMANDS if command in block)).failures
+        assert cluster.k(*read) == before
+        cluster.k("delete", kind[0], name, "-n", NAMESPACE)
+
+
+def follow_page(cluster: manual.Cluster, shell: Shell, temporary: pathlib.Path) -> None:
+    block, token = "", ""
+    for _, language, above, lines in BLOCKS:
+        if language == "sh":
+            block = "\n".join(lines)
+            printed = output_of(cluster, shell, block)
+            if not token:  # The first block alone must be enough, before any role is bound by hand.
+                monitors.expect_scrapes(cluster, "ServiceMonitor")
+                token = monitors.token_in(cluster, monitors.READER)
+                monitors.expect_only_metrics(cluster, token)
+            assert token not in printed
+            assert leaks([token], cluster.folder / "cp/audit.log", ROOT, temporary) == []
+        elif language == "yaml":
+            start_prometheus(cluster)
+            wait_for_scrapes(cluster)
+        elif above == "<!-- output -->":
+            expect_output(cluster, shell, block, lines)
+    assert monitors.token_in(cluster, monitors.READER) == token, "an upgrade has replaced the token"
+
+
+def check_other_setups(cluster: manual.Cluster, shell: Shell) -> None:
+    """The page and the reference describe these in words."""
+    shell.run(f"{UPGRADE} --set metrics.readerToken=false")
+    monitors.expect_scrapes(cluster, "ServiceMonitor", own_token=cluster.folder / "token")
+    shell.run(f"{UPGRADE} --set metrics.serviceMonitor.enabled=false")
+    shell.run(COMMANDS[0].replace("serviceMonitor", "podMonitor"))
+    former = monitors.token_in(cluster, monitors.READER)
+    shell.run(f"kubectl delete secret {monitors.READER} -n {NAMESPACE} && {UPGRADE}")
+    monitors.expect_scrapes(cluster, "PodMonitor")
+    wait_for("the former token is refused", lambda: monitors.status(cluster.ports["10259"], "/metrics", former) == 401)
 
 
 def check_objects(cluster: manual.Cluster) -> None:
@@ -164,8 +197,14 @@ def check(build: str) -> None:
         for tool in ("prometheus", "promtool"):
             (cluster.bin / tool).symlink_to(run(ROOT / "tests/monitoring/tools.sh", tool))
         install(cluster)
-        follow_page(cluster)
-        check_objects(cluster)
+        cluster.ports["9090"] = free_port()
+        temporary = cluster.folder / "tmp"
+        temporary.mkdir(exist_ok=True)
+        with Shell(cluster.environment() | {"TMPDIR": str(temporary)}, ROOT) as shell:
+            check_bystanders(cluster, shell)
+            follow_page(cluster, shell, temporary)
+            check_objects(cluster)
+            check_other_setups(cluster, shell)
     except (AssertionError, SystemExit):
         print(f"logs: {cluster.folder}", file=sys.stderr)
         raise

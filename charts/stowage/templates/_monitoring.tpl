@@ -1,3 +1,6 @@
+{{/* Returns the name of the service account that may read metrics, and of the Secret with its token. */}}
+{{- define "stowage.metricsReader" -}}{{ include "stowage.fullname" . }}-metrics-reader{{- end -}}
+
 {{/* Renders the TLS settings with which Prometheus scrapes a program. Takes a dict with `me` (a dict with `root` and
      `program`) and `tls` (the user's tlsConfig). If the user gives a CA certificate, Prometheus verifies that the
      program's certificate is valid for its Service name. Otherwise insecureSkipVerify defaults to true. */}}

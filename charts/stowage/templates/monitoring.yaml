@@ -7,8 +7,8 @@
 {{- if .Values.metrics.serviceMonitor.enabled }}
 {{- fail "metrics.podMonitor.enabled and metrics.serviceMonitor.enabled exclude each other: every replica would be scraped twice" }}
 {{- end }}
-{{- if not .Values.metrics.podMonitor.authorization }}
-{{- fail "metrics.podMonitor.authorization is needed: a PodMonitor cannot use the token of Prometheus' own pod" }}
+{{- if not (or .Values.metrics.podMonitor.authorization .Values.metrics.readerToken) }}
+{{- fail "metrics.podMonitor.authorization is needed, or metrics.readerToken=true: a PodMonitor cannot use the token of Prometheus' own pod" }}
 {{- end }}
 {{- end }}
 {{- range $kind := list "ServiceMonitor" "PodMonitor" }}
@@ -38,9 +38,14 @@ spec:
     # Keep the namespace label of a StatefulGroup's metrics, which Prometheus would otherwise overwrite.
     honorLabels: true
     {{- end }}
-    {{- with $monitor.authorization }}
-    authorization: {{- toYaml . | nindent 6 }}
+    {{- if $monitor.authorization }}
+    authorization: {{- toYaml $monitor.authorization | nindent 6 }}
+    {{- else if $.Values.metrics.readerToken }}
+    authorization:
+      credentials: {name: {{ include "stowage.metricsReader" $ | quote }}, key: token}
     {{- else }}
+    {{- /* This stays the default, because some collectors that read ServiceMonitors cannot use Secrets. One is
+           OpenTelemetry's target allocator without mutual TLS. */}}
     bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token
     {{- end }}
     tlsConfig: {{- include "stowage.monitorTls" (dict "me" $me "tls" $monitor.tlsConfig) | nindent 6 }}

@@ -28,12 +28,12 @@ rules:
   resources: [statefulgroups, statefulgroups/scale]
   verbs: [create, update, patch, delete, deletecollection]
 {{- end }}
-{{- if .Values.metrics.readerRole }}
+{{- if or .Values.metrics.readerRole .Values.metrics.readerToken }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
-  name: {{ include "stowage.fullname" . }}-metrics-reader.{{ include "stowage.namespace" . }}
+  name: {{ include "stowage.metricsReader" . }}.{{ include "stowage.namespace" . }}
   labels: {{- include "stowage.labels" $me | nindent 4 }}
 rules:
 - nonResourceURLs: [/metrics, /metrics/slis]

@@ -1,5 +1,5 @@
 suite: API priority, NetworkPolicy, monitoring and quota
-templates: [flowschemas.yaml, network_policy.yaml, monitoring.yaml, quota.yaml]
+templates: [flowschemas.yaml, network_policy.yaml, monitoring.yaml, metrics_reader.yaml, roles.yaml, quota.yaml]
 release: {name: stowage, namespace: stowage-system}
 tests:
 - it: gives Leases the highest of its API priority levels
@@ -79,6 +79,34 @@ tests:
   - isKind: {of: PodMonitor}
   - equal: {path: "spec.podMetricsEndpoints[0].authorization.credentials.name", value: token}
   - notExists: {path: "spec.podMetricsEndpoints[0].bearerTokenFile"}
+- it: keeps the token file without readerToken
+  template: monitoring.yaml
+  set: {metrics.serviceMonitor: {enabled: true, renderMode: alwaysRender}}
+  asserts:
+  - equal: {path: "spec.endpoints[*].bearerTokenFile", value: /var/run/secrets/kubernetes.io/serviceaccount/token}
+  - notExists: {path: "spec.endpoints[*].authorization"}
+- it: creates no token by default
+  template: metrics_reader.yaml
+  asserts:
+  - hasDocuments: {count: 0}
+- it: prefers the user's credentials to the chart's token
+  template: monitoring.yaml
+  set:
+    metrics.readerToken: true
+    metrics.serviceMonitor: {enabled: true, renderMode: alwaysRender, authorization: {credentials: {name: mine, key: token}}}
+  asserts:
+  - equal: {path: "spec.endpoints[*].authorization.credentials.name", value: mine}
+- it: creates the reader's role for its token, even without readerRole
+  template: roles.yaml
+  set: {metrics: {readerToken: true, readerRole: false}, rbac.aggregate: false}
+  asserts:
+  - equal: {path: rules, value: [{nonResourceURLs: [/metrics, /metrics/slis], verbs: [get]}]}
+- it: binds no role to the reader without rbac.create
+  template: metrics_reader.yaml
+  set: {metrics.readerToken: true, rbac.create: false}
+  asserts:
+  - hasDocuments: {count: 2}
+  - notExists: {path: roleRef}
 - it: verifies certificates if a CA is given
   template: monitoring.yaml
   documentSelector: {path: metadata.name, value: stowage-operator}
