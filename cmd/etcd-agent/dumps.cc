@@ -16,6 +16,7 @@ namespace stowage::etcd_agent {
 namespace {
 
 constexpr std::size_t kTimeLength = 16;
+constexpr const char* kGroupFile = ".group";
 // A TIME.keep file protects a backup from pruning. Without this limit, protected backups would fill
 // the backup volume if a group is recreated every day.
 constexpr std::size_t kMaxProtectedBackups = 3;
@@ -45,6 +46,17 @@ bool hasAllShards(const Path& folder, const std::string& time, int shards) {
     if (!isPresent(dumpPath(folder, time, shard))) return false;
   }
   return true;
+}
+
+base::Status requireDumpsOf(const std::string& group, const Path& folder, std::string_view advice) {
+  if (group.empty() || !isPresent(folder / kGroupFile)) return {};
+  std::string owner;
+  if (base::Status read = readInto(folder / kGroupFile, owner); !read.ok()) return read;
+  std::erase(owner, '\n');
+  if (owner == group) return {};
+  return {
+      base::Code::kConflict,
+      fmt::format("the claim has the dumps of the group {}, not of {}. {}", owner, group, advice)};
 }
 
 Path protectionPath(const Path& folder, const std::string& time) {
@@ -217,12 +229,14 @@ base::Status copyAndVerify(const Path& dump, const Path& target) {
 }  // namespace
 
 base::Status takeDumps(const Path& folder, int shards, int keep, const Download& download,
-                       base::Clock& clock) {
+                       base::Clock& clock, const std::string& group) {
   // Lock the folder, because the CronJob's concurrencyPolicy does not apply to Jobs that are
   // created by hand.
   auto lock = File::open(folder / ".lock", O_WRONLY | O_CREAT);
   if (!lock) return lock.error();
   if (base::Status locked = lock->lock(); !locked.ok()) return locked;
+  if (base::Status own = requireDumpsOf(group, folder, "Give each group its own claim"); !own.ok())
+    return own;
   const Path partial = folder / ".partial";
   const std::string time = unusedTime(folder, clock);
   std::string errors;
@@ -230,6 +244,7 @@ base::Status takeDumps(const Path& folder, int shards, int keep, const Download&
     const Path file = dumpPath(folder, time, shard);
     base::Status status = limitIncompleteBackups(folder, shards, keep, time);
     if (status.ok()) status = downloadAndVerify(partial, shard, download);
+    if (status.ok() && !group.empty()) status = writeDurably(folder / kGroupFile, group + "\n");
     if (status.ok()) status = protectFormerDatabase(partial, shard, shards);
     if (status.ok()) status = renameDurably(partial, file);
     if (status.ok()) {
@@ -244,12 +259,18 @@ base::Status takeDumps(const Path& folder, int shards, int keep, const Download&
 }
 
 base::Status restoreDumps(const Path& folder, const std::string& wanted,
-                          const std::vector<Path>& data_dirs) {
+                          const std::vector<Path>& data_dirs, const std::string& group) {
   for (const auto phase : {requireUnused, reserve}) {
     for (const Path& data_dir : data_dirs) {
       if (base::Status status = phase(data_dir); !status.ok()) return status;
     }
   }
+  if (base::Status own = requireDumpsOf(
+          group, folder, "If you want that group's data, set SOURCE_GROUP to its name");
+      !own.ok())
+    return own;
+  if (!group.empty() && !isPresent(folder / kGroupFile))
+    base::log().warn("the claim does not name its group, so check the restored data");
   const auto dumps = chooseDumps(folder, wanted, static_cast<int>(data_dirs.size()));
   if (!dumps) return dumps.error();
   for (std::size_t shard = 0; shard < data_dirs.size(); ++shard) {

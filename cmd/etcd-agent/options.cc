@@ -150,6 +150,8 @@ void addBackupAndRestore(CLI::App& app, Options& options) {
       ->required();
   restore->add_option("--dump", options.dump,
                       "time or file name of the backup (default: the newest complete one)");
+  restore->add_option("--group", options.group,
+                      "name of the StatefulGroup whose backup you want (default: any)");
 }
 
 void addInit(CLI::App& app, Options& options) {

@@ -94,14 +94,14 @@ base::Status runBackup(const Options& options, const std::stop_token& stop) {
     if (!addresses || addresses->empty()) break;
     base::log().warn("also dumping a shard beyond SHARDS", {{"shard", shards}});
   }
-  return takeDumps(options.backup_dir, shards, options.keep, download, clock);
+  return takeDumps(options.backup_dir, shards, options.keep, download, clock, options.group);
 }
 
 base::Status runRestore(const Options& options) {
   std::vector<Path> data_dirs;
   for (int shard = 0; shard < options.shards; ++shard)
     data_dirs.push_back(Path(options.volumes) / std::to_string(shard) / "data");
-  return restoreDumps(options.backup_dir, options.dump, data_dirs);
+  return restoreDumps(options.backup_dir, options.dump, data_dirs, options.group);
 }
 
 }  // namespace stowage::etcd_agent

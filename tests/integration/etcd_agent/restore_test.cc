@@ -188,6 +188,29 @@ TEST_F(EtcdRestoreIt, OnlyCompleteDumpsAreKeptAndRestored) {
   EXPECT_GT(headerOf(copy_, 0, "revision"), kRevisionBump);
 }
 
+TEST_F(EtcdRestoreIt, TheBackupsOfAnotherGroupAreNeitherReplacedNorRestored) {
+  const std::string folder = "--backup-dir=" + backups_.string();
+  const Path volumes = copy_.pathOf(0, "volumes");
+  fs::create_directories(volumes / "0");
+  const auto restore = [&](const std::string& group) {
+    return copy_.run(0, {"restore", folder, "--volumes=" + volumes.string(), "--group=" + group});
+  };
+  const auto kept = dumps();
+  const std::string refusal = "the dumps of the group db, not of other";
+  EXPECT_THAT(original_.run(0, {"backup", "--group=other", "--keep=1", folder}).output,
+              HasSubstr(refusal));
+  EXPECT_EQ(dumps(), kept);
+  EXPECT_THAT(restore("other").output, HasSubstr(refusal));
+  EXPECT_EQ(restore("db").exit_code, 0);
+
+  // The folders of 0.7.0 name no group.
+  fs::remove(backups_ / ".group");
+  fs::remove_all(volumes / "0/data");
+  EXPECT_EQ(restore("other").exit_code, 0);
+  EXPECT_EQ(backUp().exit_code, 0);
+  EXPECT_TRUE(fs::exists(backups_ / ".group"));
+}
+
 TEST_F(EtcdRestoreIt, TheLastDumpFromBeforeTheDatabaseWasRecreatedIsKept) {
   // These values fill several pages, and give the recreated database a higher revision than the old
   // one.
