@@ -3,6 +3,7 @@
 
 examples/NAME/src/PATH.in becomes examples/NAME/PATH. In a template, `key: !include FILE` and `- !include FILE` become a
 block with the text of FILE, which is relative to the template. Shebang lines and shellcheck's directives are left out.
+A line with only `!include FILE` becomes the text of that template, which is in the same folder.
 """
 
 import argparse
@@ -13,6 +14,7 @@ import textwrap
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 INCLUDE = re.compile(r"^(?P<indent> *)(?P<owner>-|[\w.-]+:) !include (?P<file>\S+)\n", re.MULTILINE)
+PART = re.compile(r"^!include (?P<file>\S+)\n", re.MULTILINE)
 FOR_TOOLS = re.compile(r"\A#!.*\n|^ *# shellcheck .*\n", re.MULTILINE)
 
 
@@ -22,7 +24,8 @@ def render(template: pathlib.Path) -> str:
         return f"{include['indent']}{include['owner']} |\n{textwrap.indent(script, include['indent'] + '  ')}\n"
 
     origin = f"# Generated from {template.relative_to(ROOT)} by scripts/recipes.py.\n"
-    return origin + INCLUDE.sub(block, template.read_text())
+    text = PART.sub(lambda part: (template.parent / part["file"]).read_text(), template.read_text())
+    return origin + INCLUDE.sub(block, text)
 
 
 def main() -> int:

@@ -17,6 +17,7 @@ PREFIXES = {
     "charts/stowage/Chart.yaml": r"^version: |^appVersion: ",
     "charts/stowage/tests/*.yaml": IN_NAMES,
     "examples/**/*.yaml": IN_NAMES,
+    "examples/etcd/src/**/*.in": IN_NAMES,
     "examples/*/README.md": IN_NAMES,
     "docs/start/*.md": IN_NAMES,
     "docs/guides/*.md": IN_NAMES,

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # Manages the dumps in $BACKUP_DIR. A dump gets its name, such as 20260131T020000Z.rdb, only when it is complete.
+# The file .group names the group whose dumps these are. Older claims get that file with their next dump.
 
 dump_error() {
   printf 'error: %s\n' "$*" >&2
@@ -35,8 +36,16 @@ unprotected_dumps() (
   done
 )
 
-# take_dump SUFFIX FUNCTION calls FUNCTION FILE, which must write and verify a dump. It may put temporary files beside
-# FILE. It should also write FILE.identity: two dumps come from the same database if these files have a line in common.
+# require_dumps_of GROUP ADVICE
+require_dumps_of() {
+  [ -n "$1" ] && [ -e "$BACKUP_DIR/.group" ] || return 0
+  owner=$(cat "$BACKUP_DIR/.group") || exit 1
+  [ "$owner" = "$1" ] || dump_error "the claim has the dumps of the group $owner, not of $1. $2"
+}
+
+# take_dump SUFFIX FUNCTION [SERVICE] calls FUNCTION FILE, which must write and verify a dump. It may put temporary files
+# beside FILE. It should also write FILE.identity: two dumps come from the same database if these files have a line in
+# common. SERVICE is the source of the dump. Its name, such as shop-0-primary, tells the group.
 # Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
 take_dump() (
   set -e
@@ -47,6 +56,8 @@ take_dump() (
   # The CronJob's concurrencyPolicy does not apply to Jobs that are created by hand.
   exec 9>> "$BACKUP_DIR/.lock"
   flock 9
+  group=$(echo "${3:-}" | sed -nE 's/^([a-z0-9-]+)-[0-9]+-(primary|peers)(\..*)?$/\1/p')
+  require_dumps_of "$group" "Give each group its own claim."
   partial=$BACKUP_DIR/.partial
   rm -rf "$partial"
   trap 'rm -rf "$partial"' EXIT
@@ -56,6 +67,11 @@ take_dump() (
   ("$2" "$partial/$name") 9>&-
   [ -s "$partial/$name" ] || dump_error "the dump is empty"
   sync "$partial/$name"
+  if [ -n "$group" ]; then
+    echo "$group" > "$partial/.group"
+    sync "$partial/.group"
+    mv -f "$partial/.group" "$BACKUP_DIR"
+  fi
   protect_former_database "$1" "$partial/$name"
   mv "$partial/$name" "$BACKUP_DIR/$name"
   if [ -s "$partial/$name.identity" ]; then
@@ -74,6 +90,9 @@ take_dump() (
 
 # chosen_dump SUFFIX prints the path of the dump that $DUMP names, or else of the newest one.
 chosen_dump() (
+  require_dumps_of "${SOURCE_GROUP:-}" "If you want that group's data, set SOURCE_GROUP to its name."
+  [ -z "${SOURCE_GROUP:-}" ] || [ -e "$BACKUP_DIR/.group" ] ||
+    echo "warning: the claim does not name its group, so check that the restored data is that of $SOURCE_GROUP" >&2
   name=${DUMP:-$(list_dumps "$1" | sed -n 1p)}
   [ -n "$name" ] || dump_error "$BACKUP_DIR has no dump named TIME.$1. To restore a file with another name, set DUMP."
   path=$BACKUP_DIR/${name#"$BACKUP_DIR"/}

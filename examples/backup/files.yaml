@@ -1,5 +1,4 @@
-# A temporary pod for copying dumps to or from a backup claim. Replace SYSTEM with the name of the recipe.
-# See docs/guides/backups.md.
+# A temporary pod for copying dumps to or from a backup claim. backups.sh gives it its name and the claim.
 apiVersion: v1
 kind: Pod
 metadata: {name: backup-files}

@@ -97,6 +97,33 @@ class Dumps(unittest.TestCase):
             self.assertEqual([done.returncode for done in pool.map(self.take, [WRITE, WRITE])], [0, 0])
         self.assertEqual([(self.folder / name).read_text() for name in self.files()], ["new\n"] * 2)
 
+    def take_from(self, service: str, body: str = WRITE) -> subprocess.CompletedProcess[str]:
+        return self.call(f"dump() {{ {body}; }}; take_dump db dump {service}", KEEP="1")
+
+    def test_a_backup_into_the_claim_of_another_group_fails(self) -> None:
+        self.assertEqual(self.take_from("shop-0-primary").returncode, 0)
+        before = self.files()
+        for service in ("shop-0-0-primary", "db-0-peers", "db-0-primary.shop.svc"):
+            with self.subTest(service):
+                done = self.take_from(service)
+                self.assertEqual((done.returncode, self.files()), (1, before))
+                self.assertIn("the dumps of the group shop,", done.stderr)
+        self.assertEqual(self.take_from("shop-0-primary.shop.svc").returncode, 0)
+
+    def test_a_failed_backup_does_not_take_over_an_older_claim(self) -> None:
+        self.assertNotEqual(self.take_from("db-0-primary", "false").returncode, 0)
+        self.assertEqual(self.take_from("shop-0-primary").returncode, 0)
+
+    def test_the_dump_of_another_group_is_not_chosen(self) -> None:
+        older = self.call("chosen_dump db", SOURCE_GROUP="db")
+        self.assertEqual(older.stdout, f"{self.folder / OLD[-1]}\n")
+        self.assertIn("does not name its group", older.stderr)
+        self.take_from("shop-0-primary")
+        other = self.call("chosen_dump db", SOURCE_GROUP="db")
+        self.assertEqual((other.returncode, other.stdout), (1, ""))
+        own = self.call("chosen_dump db", SOURCE_GROUP="shop")
+        self.assertEqual((own.returncode, own.stderr), (0, ""))
+
     def test_a_bad_number_to_keep_is_refused(self) -> None:
         for keep in ("", "0", "00", "-1", "1.5", "seven", "1 2", "9" * 30):
             with self.subTest(keep):

@@ -1,11 +1,19 @@
-# Optional: saves a snapshot of each shard every night. The claim has no owner, so the dumps outlive the group.
+# Generated from examples/etcd/src/backup/cronjob.yaml.in by scripts/recipes.py.
+# dumps-claim.yaml and schedule.yaml in one file. kubectl delete -f with this file deletes the dumps, so prefer those two.
+# Stores the dumps of one group. The claim has no owner, so the dumps outlive the group.
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: etcd-backups}
+metadata:
+  name: etcd-backups
+  # Argo CD and Flux must not delete this claim.
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 15Gi}}
 ---
+# Saves a snapshot of each shard every night.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

@@ -1,33 +1,55 @@
-# Fills the claim of member 0 of each shard from a backup. Wait for the Job, and then create the group.
-# The claims are named data-GROUP-SHARD-0. For another number of shards, change SHARDS, the claims and their mounts.
+# Generated from examples/etcd/src/backup/restore.yaml.in by scripts/recipes.py.
+# seed-claim.yaml and restore-job.yaml in one file. kubectl delete -f with this file deletes the data, so prefer those two.
+# The claim of member 0 of each shard, named data-GROUP-SHARD-0. For another number of shards, change these claims,
+# and SHARDS and the mounts of the restore Job.
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: data-etcd-0-0}
+metadata:
+  name: data-etcd-0-0
+  # Argo CD and Flux must not delete this claim.
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 1Gi}}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: data-etcd-1-0}
+metadata:
+  name: data-etcd-1-0
+  # Argo CD and Flux must not delete this claim.
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 1Gi}}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: data-etcd-2-0}
+metadata:
+  name: data-etcd-2-0
+  # Argo CD and Flux must not delete this claim.
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 1Gi}}
 ---
+# Fills the claim of member 0 of each shard from a dump. Wait for the Job, then create the group.
 apiVersion: batch/v1
 kind: Job
-metadata: {name: etcd-restore}
+metadata:
+  name: etcd-restore
+  labels: {stowage.dev/restore-of: etcd}
 spec:
   backoffLimit: 0
   activeDeadlineSeconds: 3600
   template:
+    metadata:
+      labels: {stowage.dev/restore-of: etcd}
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false
@@ -47,11 +69,14 @@ spec:
         - --shards=$(SHARDS)
         - --volumes=/volumes
         - --dump=$(DUMP)
+        - --group=$(SOURCE_GROUP)
         env:
         # spec.shards of the group.
         - {name: SHARDS, value: "3"}
         # The time of a backup, such as 20260131T020000Z. Empty means the newest. With one shard, any file name works.
         - {name: DUMP, value: ""}
+        # The Job refuses the dumps of any other group.
+        - {name: SOURCE_GROUP, valueFrom: {fieldRef: {fieldPath: "metadata.labels['stowage.dev/restore-of']"}}}
         - {name: BACKUP_DIR, value: /backups}
         resources:
           requests: {cpu: 100m, memory: 64Mi}

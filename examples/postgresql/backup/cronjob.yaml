@@ -1,18 +1,28 @@
 # Generated from examples/postgresql/src/backup/cronjob.yaml.in by scripts/recipes.py.
-# Optional: dumps the group every night. The claim has no owner, so the dumps outlive the group.
+# dumps-claim.yaml and schedule.yaml in one file. kubectl delete -f with this file deletes the dumps, so prefer those two.
+# Stores the dumps of one group. The claim has no owner, so the dumps outlive the group.
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: postgresql-backups}
+metadata:
+  name: postgresql-backups
+  # Argo CD and Flux must not delete this claim.
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 20Gi}}
 ---
+# Dumps the group every night.
 apiVersion: v1
 kind: ConfigMap
-metadata: {name: postgresql-backup}
+metadata:
+  name: postgresql-backup
+  labels: {stowage.dev/backup-of: postgresql}
 data:
   dumps.sh: |
     # Manages the dumps in $BACKUP_DIR. A dump gets its name, such as 20260131T020000Z.rdb, only when it is complete.
+    # The file .group names the group whose dumps these are. Older claims get that file with their next dump.
 
     dump_error() {
       printf 'error: %s\n' "$*" >&2
@@ -48,8 +58,16 @@ data:
       done
     )
 
-    # take_dump SUFFIX FUNCTION calls FUNCTION FILE, which must write and verify a dump. It may put temporary files beside
-    # FILE. It should also write FILE.identity: two dumps come from the same database if these files have a line in common.
+    # require_dumps_of GROUP ADVICE
+    require_dumps_of() {
+      [ -n "$1" ] && [ -e "$BACKUP_DIR/.group" ] || return 0
+      owner=$(cat "$BACKUP_DIR/.group") || exit 1
+      [ "$owner" = "$1" ] || dump_error "the claim has the dumps of the group $owner, not of $1. $2"
+    }
+
+    # take_dump SUFFIX FUNCTION [SERVICE] calls FUNCTION FILE, which must write and verify a dump. It may put temporary files
+    # beside FILE. It should also write FILE.identity: two dumps come from the same database if these files have a line in
+    # common. SERVICE is the source of the dump. Its name, such as shop-0-primary, tells the group.
     # Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
     take_dump() (
       set -e
@@ -60,6 +78,8 @@ data:
       # The CronJob's concurrencyPolicy does not apply to Jobs that are created by hand.
       exec 9>> "$BACKUP_DIR/.lock"
       flock 9
+      group=$(echo "${3:-}" | sed -nE 's/^([a-z0-9-]+)-[0-9]+-(primary|peers)(\..*)?$/\1/p')
+      require_dumps_of "$group" "Give each group its own claim."
       partial=$BACKUP_DIR/.partial
       rm -rf "$partial"
       trap 'rm -rf "$partial"' EXIT
@@ -69,6 +89,11 @@ data:
       ("$2" "$partial/$name") 9>&-
       [ -s "$partial/$name" ] || dump_error "the dump is empty"
       sync "$partial/$name"
+      if [ -n "$group" ]; then
+        echo "$group" > "$partial/.group"
+        sync "$partial/.group"
+        mv -f "$partial/.group" "$BACKUP_DIR"
+      fi
       protect_former_database "$1" "$partial/$name"
       mv "$partial/$name" "$BACKUP_DIR/$name"
       if [ -s "$partial/$name.identity" ]; then
@@ -87,6 +112,9 @@ data:
 
     # chosen_dump SUFFIX prints the path of the dump that $DUMP names, or else of the newest one.
     chosen_dump() (
+      require_dumps_of "${SOURCE_GROUP:-}" "If you want that group's data, set SOURCE_GROUP to its name."
+      [ -z "${SOURCE_GROUP:-}" ] || [ -e "$BACKUP_DIR/.group" ] ||
+        echo "warning: the claim does not name its group, so check that the restored data is that of $SOURCE_GROUP" >&2
       name=${DUMP:-$(list_dumps "$1" | sed -n 1p)}
       [ -n "$name" ] || dump_error "$BACKUP_DIR has no dump named TIME.$1. To restore a file with another name, set DUMP."
       path=$BACKUP_DIR/${name#"$BACKUP_DIR"/}
@@ -115,7 +143,7 @@ data:
     export PGOPTIONS="-c role=none ${PGOPTIONS:-}"
     psql -XAtw -d postgres -c "SELECT format('warning: the database %I does not allow connections, so it is not dumped', datname)
       FROM pg_database WHERE NOT datallowconn AND datname <> 'template0'" >&2
-    take_dump sql.gz dump
+    take_dump sql.gz dump "${PGHOST:-}"
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -146,7 +174,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
           - name: backup
-            image: ghcr.io/zalando/spilo-17:4.0-p3
+            image: ghcr.io/zalando/spilo-18:4.1-p2
             command: [dumb-init, bash, /scripts/backup.sh]
             env:
             # The number of dumps to keep.
@@ -155,6 +183,8 @@ spec:
             - {name: PGUSER, value: postgres}
             - {name: PGPASSWORD, valueFrom: {secretKeyRef: {name: postgresql, key: password}}}
             - {name: BACKUP_DIR, value: /backups}
+            # The image has several versions of PostgreSQL. Use the same one as the group.
+            - {name: PATH, value: "/usr/lib/postgresql/17/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"}
             resources:
               requests: {cpu: 100m, memory: 256Mi}
             terminationMessagePolicy: FallbackToLogsOnError

@@ -1,12 +1,19 @@
 # Generated from examples/postgresql/src/backup/restore.yaml.in by scripts/recipes.py.
-# Fills the claim of member 0 of a new group from a dump. Wait for the Job, then create the group.
+# seed-claim.yaml and restore-job.yaml in one file. kubectl delete -f with this file deletes the data, so prefer those two.
+# The claim of member 0 of a new group.
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: data-postgresql-0-0}
+metadata:
+  name: data-postgresql-0-0
+  # Argo CD and Flux must not delete this claim.
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 10Gi}}
 ---
+# Fills the claim of member 0 of a new group from a dump. Wait for the Job, then create the group.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -16,6 +23,7 @@ metadata:
 data:
   dumps.sh: |
     # Manages the dumps in $BACKUP_DIR. A dump gets its name, such as 20260131T020000Z.rdb, only when it is complete.
+    # The file .group names the group whose dumps these are. Older claims get that file with their next dump.
 
     dump_error() {
       printf 'error: %s\n' "$*" >&2
@@ -51,8 +59,16 @@ data:
       done
     )
 
-    # take_dump SUFFIX FUNCTION calls FUNCTION FILE, which must write and verify a dump. It may put temporary files beside
-    # FILE. It should also write FILE.identity: two dumps come from the same database if these files have a line in common.
+    # require_dumps_of GROUP ADVICE
+    require_dumps_of() {
+      [ -n "$1" ] && [ -e "$BACKUP_DIR/.group" ] || return 0
+      owner=$(cat "$BACKUP_DIR/.group") || exit 1
+      [ "$owner" = "$1" ] || dump_error "the claim has the dumps of the group $owner, not of $1. $2"
+    }
+
+    # take_dump SUFFIX FUNCTION [SERVICE] calls FUNCTION FILE, which must write and verify a dump. It may put temporary files
+    # beside FILE. It should also write FILE.identity: two dumps come from the same database if these files have a line in
+    # common. SERVICE is the source of the dump. Its name, such as shop-0-primary, tells the group.
     # Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
     take_dump() (
       set -e
@@ -63,6 +79,8 @@ data:
       # The CronJob's concurrencyPolicy does not apply to Jobs that are created by hand.
       exec 9>> "$BACKUP_DIR/.lock"
       flock 9
+      group=$(echo "${3:-}" | sed -nE 's/^([a-z0-9-]+)-[0-9]+-(primary|peers)(\..*)?$/\1/p')
+      require_dumps_of "$group" "Give each group its own claim."
       partial=$BACKUP_DIR/.partial
       rm -rf "$partial"
       trap 'rm -rf "$partial"' EXIT
@@ -72,6 +90,11 @@ data:
       ("$2" "$partial/$name") 9>&-
       [ -s "$partial/$name" ] || dump_error "the dump is empty"
       sync "$partial/$name"
+      if [ -n "$group" ]; then
+        echo "$group" > "$partial/.group"
+        sync "$partial/.group"
+        mv -f "$partial/.group" "$BACKUP_DIR"
+      fi
       protect_former_database "$1" "$partial/$name"
       mv "$partial/$name" "$BACKUP_DIR/$name"
       if [ -s "$partial/$name.identity" ]; then
@@ -90,6 +113,9 @@ data:
 
     # chosen_dump SUFFIX prints the path of the dump that $DUMP names, or else of the newest one.
     chosen_dump() (
+      require_dumps_of "${SOURCE_GROUP:-}" "If you want that group's data, set SOURCE_GROUP to its name."
+      [ -z "${SOURCE_GROUP:-}" ] || [ -e "$BACKUP_DIR/.group" ] ||
+        echo "warning: the claim does not name its group, so check that the restored data is that of $SOURCE_GROUP" >&2
       name=${DUMP:-$(list_dumps "$1" | sed -n 1p)}
       [ -n "$name" ] || dump_error "$BACKUP_DIR has no dump named TIME.$1. To restore a file with another name, set DUMP."
       path=$BACKUP_DIR/${name#"$BACKUP_DIR"/}
@@ -163,10 +189,14 @@ data:
 ---
 apiVersion: batch/v1
 kind: Job
-metadata: {name: postgresql-restore}
+metadata:
+  name: postgresql-restore
+  labels: {stowage.dev/restore-of: postgresql}
 spec:
   backoffLimit: 0
   template:
+    metadata:
+      labels: {stowage.dev/restore-of: postgresql}
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false
@@ -179,11 +209,13 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: restore
-        image: ghcr.io/zalando/spilo-17:4.0-p3
+        image: ghcr.io/zalando/spilo-18:4.1-p2
         command: [dumb-init, bash, /scripts/restore.sh]
         env:
         # The name of a dump, such as 20260131T020000Z.sql.gz. The default is the newest one.
         - {name: DUMP, value: ""}
+        # The Job refuses the dumps of any other group.
+        - {name: SOURCE_GROUP, valueFrom: {fieldRef: {fieldPath: "metadata.labels['stowage.dev/restore-of']"}}}
         # Settings that the dump needs, such as "-c shared_preload_libraries=timescaledb".
         - {name: POSTGRES_OPTIONS, value: ""}
         # The schemas in which the dump's functions look for unqualified names, such as "public".
@@ -192,6 +224,8 @@ spec:
         - {name: ON_ERROR, value: stop}
         - {name: DATA_DIR, value: /data}
         - {name: BACKUP_DIR, value: /backups}
+        # The image has several versions of PostgreSQL. Use the same one as the group.
+        - {name: PATH, value: "/usr/lib/postgresql/17/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"}
         resources:
           requests: {cpu: 100m, memory: 256Mi}
         terminationMessagePolicy: FallbackToLogsOnError

@@ -1,18 +1,28 @@
 # Generated from examples/zookeeper/src/backup/cronjob.yaml.in by scripts/recipes.py.
-# Optional: dumps the group every night. The claim has no owner, so the dumps outlive the group.
+# dumps-claim.yaml and schedule.yaml in one file. kubectl delete -f with this file deletes the dumps, so prefer those two.
+# Stores the dumps of one group. The claim has no owner, so the dumps outlive the group.
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: zookeeper-backups}
+metadata:
+  name: zookeeper-backups
+  # Argo CD and Flux must not delete this claim.
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 10Gi}}
 ---
+# Dumps the group every night.
 apiVersion: v1
 kind: ConfigMap
-metadata: {name: zookeeper-backup}
+metadata:
+  name: zookeeper-backup
+  labels: {stowage.dev/backup-of: zookeeper}
 data:
   dumps.sh: |
     # Manages the dumps in $BACKUP_DIR. A dump gets its name, such as 20260131T020000Z.rdb, only when it is complete.
+    # The file .group names the group whose dumps these are. Older claims get that file with their next dump.
 
     dump_error() {
       printf 'error: %s\n' "$*" >&2
@@ -48,8 +58,16 @@ data:
       done
     )
 
-    # take_dump SUFFIX FUNCTION calls FUNCTION FILE, which must write and verify a dump. It may put temporary files beside
-    # FILE. It should also write FILE.identity: two dumps come from the same database if these files have a line in common.
+    # require_dumps_of GROUP ADVICE
+    require_dumps_of() {
+      [ -n "$1" ] && [ -e "$BACKUP_DIR/.group" ] || return 0
+      owner=$(cat "$BACKUP_DIR/.group") || exit 1
+      [ "$owner" = "$1" ] || dump_error "the claim has the dumps of the group $owner, not of $1. $2"
+    }
+
+    # take_dump SUFFIX FUNCTION [SERVICE] calls FUNCTION FILE, which must write and verify a dump. It may put temporary files
+    # beside FILE. It should also write FILE.identity: two dumps come from the same database if these files have a line in
+    # common. SERVICE is the source of the dump. Its name, such as shop-0-primary, tells the group.
     # Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
     take_dump() (
       set -e
@@ -60,6 +78,8 @@ data:
       # The CronJob's concurrencyPolicy does not apply to Jobs that are created by hand.
       exec 9>> "$BACKUP_DIR/.lock"
       flock 9
+      group=$(echo "${3:-}" | sed -nE 's/^([a-z0-9-]+)-[0-9]+-(primary|peers)(\..*)?$/\1/p')
+      require_dumps_of "$group" "Give each group its own claim."
       partial=$BACKUP_DIR/.partial
       rm -rf "$partial"
       trap 'rm -rf "$partial"' EXIT
@@ -69,6 +89,11 @@ data:
       ("$2" "$partial/$name") 9>&-
       [ -s "$partial/$name" ] || dump_error "the dump is empty"
       sync "$partial/$name"
+      if [ -n "$group" ]; then
+        echo "$group" > "$partial/.group"
+        sync "$partial/.group"
+        mv -f "$partial/.group" "$BACKUP_DIR"
+      fi
       protect_former_database "$1" "$partial/$name"
       mv "$partial/$name" "$BACKUP_DIR/$name"
       if [ -s "$partial/$name.identity" ]; then
@@ -87,6 +112,9 @@ data:
 
     # chosen_dump SUFFIX prints the path of the dump that $DUMP names, or else of the newest one.
     chosen_dump() (
+      require_dumps_of "${SOURCE_GROUP:-}" "If you want that group's data, set SOURCE_GROUP to its name."
+      [ -z "${SOURCE_GROUP:-}" ] || [ -e "$BACKUP_DIR/.group" ] ||
+        echo "warning: the claim does not name its group, so check that the restored data is that of $SOURCE_GROUP" >&2
       name=${DUMP:-$(list_dumps "$1" | sed -n 1p)}
       [ -n "$name" ] || dump_error "$BACKUP_DIR has no dump named TIME.$1. To restore a file with another name, set DUMP."
       path=$BACKUP_DIR/${name#"$BACKUP_DIR"/}
@@ -112,12 +140,49 @@ data:
       set -o pipefail
       zookeeper_tool SnapshotFormatter "$1" | sed -nE '\,^/zookeeper(/|$),d; \,^/.,p' | wc -l
     )
+  authentication.sh: |
+    # Clients and members log in with SASL. ZooKeeper's scheme "digest" would not do, because it accepts every password.
+
+    # jaas_section NAME KEY=VALUE...
+    jaas_section() {
+      echo "$1 { org.apache.zookeeper.server.auth.DigestLoginModule required"
+      printf '%s\n' "${@:2}" | sed -E 's/["\]/\\&/g; s/=(.*)/="\1"/'
+      echo "; };"
+    }
+
+    # configure_authentication ZOO-CFG appends to that file, and exports SERVER_JVMFLAGS. Without passwords, the server stays open.
+    # A running ensemble needs three restarts, so that old and new members always understand each other. With the TRANSITION
+    # "accept", a member accepts logins. With "send", it also logs in at the others. Without a TRANSITION, it requires logins.
+    configure_authentication() {
+      rm -f /tmp/server.jaas /tmp/client.jaas
+      [[ -n ${CLIENT_PASSWORD:-}${MEMBER_PASSWORD:-} ]] || return 0
+      : "${CLIENT_PASSWORD:?the Secret has no key client-password}" "${MEMBER_PASSWORD:?the Secret has no key member-password}"
+      local sends=true requires=true
+      case ${TRANSITION:-} in
+        accept) sends=false requires=false ;;
+        send) requires=false ;;
+      esac
+      (
+        umask 077
+        {
+          jaas_section Server "user_client=$CLIENT_PASSWORD"
+          jaas_section QuorumServer "user_member=$MEMBER_PASSWORD"
+          jaas_section QuorumLearner username=member "password=$MEMBER_PASSWORD"
+        } > /tmp/server.jaas
+        [[ $sends == false ]] || jaas_section Client username=client "password=$CLIENT_PASSWORD" > /tmp/client.jaas
+      )
+      printf '%s\n' authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider quorum.auth.enableSasl=true \
+        "quorum.auth.learnerRequireSasl=$sends" "quorum.auth.serverRequireSasl=$requires" \
+        "sessionRequireClientSASLAuth=$requires" >> "$1"
+      export SERVER_JVMFLAGS="-Djava.security.auth.login.config=/tmp/server.jaas ${SERVER_JVMFLAGS:-}"
+    }
   backup.sh: |
     # ZooKeeper 3.8 has no command that exports its data. So this starts a temporary server, which gets a snapshot from the leader.
     # It is not in the ensemble's configuration, so it follows the leader without a vote.
     set -e
     . /scripts/dumps.sh
     . /scripts/tools.sh
+    . /scripts/authentication.sh
     # Members accept connections for elections only from servers with a higher id.
     follower_id=250
 
@@ -140,6 +205,7 @@ data:
           admin.enableServer=false "server.$follower_id=$host:2888:3888:participant;$host:2181"
         voters
       } > "$1/zoo.cfg"
+      configure_authentication "$1/zoo.cfg"
     }
 
     # give_up PROCESS MESSAGE
@@ -189,7 +255,7 @@ data:
       gzip -t "$1"
     }
 
-    take_dump tar.gz dump
+    take_dump tar.gz dump "$PEERS_SERVICE"
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -227,6 +293,9 @@ spec:
             - {name: KEEP, value: "7"}
             - {name: PEERS_SERVICE, value: zookeeper-0-peers}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            - {name: CLIENT_PASSWORD, valueFrom: {secretKeyRef: {name: zookeeper, key: client-password, optional: true}}}
+            - {name: MEMBER_PASSWORD, valueFrom: {secretKeyRef: {name: zookeeper, key: member-password, optional: true}}}
+            - {name: TRANSITION, valueFrom: {secretKeyRef: {name: zookeeper, key: transition, optional: true}}}
             - {name: BACKUP_DIR, value: /backups}
             resources:
               requests: {cpu: 100m, memory: 512Mi}

@@ -12,7 +12,6 @@ import json
 import pathlib
 import random
 import re
-import shutil
 import sys
 import time
 import unittest
@@ -23,7 +22,7 @@ import network
 import volumes
 from api_server import wait_for
 from cluster import Object
-from guide import IMAGES, Guide
+from guide import IMAGES, Guide, Neighbour, dumps
 from workloads import PATIENCE, PERIOD, SYSTEMS, Group, open_cluster, side_by_side, start_nodes
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
@@ -70,11 +69,6 @@ def take_snapshot(group: Group, pod: Object) -> tuple[pathlib.Path, set[int]]:
     folder = volumes.snapshot(group, pod)
     group.await_rest()
     return folder, numbers
-
-
-def dumps(group: Group) -> dict[str, bytes]:
-    _, folder = group.cluster.volume(group.namespace, f"{group.system}-backups")
-    return {file.name: file.read_bytes() for file in folder.glob("[!.]*")}
 
 
 def export(group: Group) -> list[Object]:
@@ -198,16 +192,18 @@ class Restores(unittest.TestCase):
             source.follow("Copy dumps off the cluster")
             with self.clone(original, "staging", "from-dump") as copy:
                 target = Guide(copy)
-                shutil.move(source.folder / "dumps.tar", target.folder)
-                target.follow("Schedule backups", "Suspend backups", "Copy dumps into a cluster")
-                archive = target.folder / "dumps.tar"
-                archive.write_bytes(archive.read_bytes()[:520])  # The upload ends inside the first dump.
-                with self.assertRaisesRegex(AssertionError, "tar: "):
-                    target.follow("Copy dumps into a cluster")
-                self.assertTrue(dumps(copy) == dumps(original), "the interrupted upload has changed the dumps")
-                target.follow("Restore a dump")
+                archive = source.archive()
+                target.set(GROUP=original.name, ARCHIVE=archive)
+                target.follow("Copy dumps into a cluster")
+                archive.write_bytes(archive.read_bytes()[:1544])  # The archive ends inside the first dump.
+                target.refuse("Copy dumps into a cluster", "tar: ")
+                uploaded = dumps(copy, f"{original.name}-backups")
+                self.assertTrue(uploaded == dumps(original), "the interrupted upload has changed the dumps")
+                target.set(GROUP=copy.name, SOURCE=original.name)
+                target.follow("Restore under another name")
                 self.check_restored(copy, numbers)
-                target.follow("Resume backups", "Take a backup now")
+                take_dump(target)
+                self.assertTrue(uploaded == dumps(copy, f"{original.name}-backups"), "the clone has changed the dumps")
 
     @for_each_system
     def test_clone_from_a_volume_that_arrives_last(self, original: Group) -> None:
@@ -242,21 +238,29 @@ class Restores(unittest.TestCase):
 
     @for_each_system
     def test_deleted_group_returns_from_a_dump(self, group: Group) -> None:
-        guide, seen = Guide(group), set()
+        guide, seen, other = Guide(group), set(), Neighbour(group)
+        other.create()
         with writing(group):
             while len(seen) < 3:
                 numbers = take_dump(guide)
                 self.assertTrue(dumps(group).keys() - seen, "the Job has written no dump")
                 seen.update(dumps(group))
-            guide.follow("Restore a dump", outcome="Failed")  # The claim still has the group's data.
+            guide.refuse("Restore a dump", "already has data")
         self.assertEqual(group.writer.lost(), [])
         kept = dumps(group)
         self.assertEqual(sorted(kept), sorted(seen)[-2:])
+        with writing(other):
+            take_dump(Guide(other))
+        others = other.writer.read(), dumps(other), processes(other)
         guide.follow("Delete a damaged group")
-        guide.follow("Take a backup now", outcome="Failed")
-        self.assertTrue(dumps(group) == kept, "the failed backup has changed the dumps")
+        guide.refuse("Take a backup now", "has failed")
+        self.assertTrue(dumps(group) == kept, "the failed backup or the other group has changed the dumps")
         guide.follow("Suspend backups", "Restore a dump")
         self.check_restored(group, numbers)
+        guide.follow("Resume backups")
+        self.assertFalse(set(other.writer.acknowledged) & group.writer.read(), "the group has the other one's data")
+        self.assertTrue((other.writer.read(), dumps(other), processes(other)) == others, "the other group has changed")
+        other.delete()
 
     @for_each_system
     def test_deleted_group_returns_from_a_volume(self, group: Group) -> None:

@@ -19,4 +19,4 @@ export PGTARGETSESSIONATTRS=primary PGCONNECT_TIMEOUT=20
 export PGOPTIONS="-c role=none ${PGOPTIONS:-}"
 psql -XAtw -d postgres -c "SELECT format('warning: the database %I does not allow connections, so it is not dumped', datname)
   FROM pg_database WHERE NOT datallowconn AND datname <> 'template0'" >&2
-take_dump sql.gz dump
+take_dump sql.gz dump "${PGHOST:-}"

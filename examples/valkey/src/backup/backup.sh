@@ -39,4 +39,4 @@ dump() {
   valkey-check-rdb "$1"
 }
 
-take_dump rdb dump
+take_dump rdb dump "$PRIMARY_SERVICE"

@@ -6,6 +6,8 @@ set -e
 . /scripts/dumps.sh
 # shellcheck source=examples/zookeeper/src/tools.sh
 . /scripts/tools.sh
+# shellcheck source=examples/zookeeper/src/authentication.sh
+. /scripts/authentication.sh
 # Members accept connections for elections only from servers with a higher id.
 follower_id=250
 
@@ -29,6 +31,7 @@ configure_follower() {
       admin.enableServer=false "server.$follower_id=$host:2888:3888:participant;$host:2181"
     voters
   } > "$1/zoo.cfg"
+  configure_authentication "$1/zoo.cfg"
 }
 
 # give_up PROCESS MESSAGE
@@ -78,4 +81,4 @@ dump() {
   gzip -t "$1"
 }
 
-take_dump tar.gz dump
+take_dump tar.gz dump "$PEERS_SERVICE"
