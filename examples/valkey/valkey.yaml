@@ -19,6 +19,8 @@ data:
     # Queries of the servers and Sentinels of this shard. The hooks of earlier releases use these functions, too.
     domain=$STOWAGE_PEERS_SERVICE.$STOWAGE_NAMESPACE.svc
     me=$POD_NAME.$domain
+    # Sentinel gets this timeout, in milliseconds, whenever its server starts.
+    usual_failover_timeout=15000
 
     server() { at=$1; shift; timeout 2 valkey-cli -e -h "$at" "$@"; }
     sentinel() { at=$1; shift; server "$at" -p 26379 sentinel "$@"; }
@@ -366,8 +368,8 @@ data:
       # With the quorum 99 a Sentinel votes, but starts no failover: it knows no replica yet.
       sentinel "$POD_IP" primary db > /dev/null 2>&1 || { configured=''; sentinel "$POD_IP" monitor db "$primary" 6379 99; } || return
       # This is done only once, because auth-pass drops the Sentinel's connections, and it could then lead no failover.
-      [ "$configured" ] ||
-        sentinel "$POD_IP" set db auth-pass "$VALKEYCLI_AUTH" down-after-milliseconds 5000 failover-timeout 15000 parallel-syncs 5 || return
+      [ "$configured" ] || sentinel "$POD_IP" set db auth-pass "$VALKEYCLI_AUTH" down-after-milliseconds 5000 \
+        failover-timeout "$usual_failover_timeout" parallel-syncs 5 || return
       configured=yes
     }
 
@@ -507,12 +509,13 @@ data:
       fi
     )
   guard.sh: |
-    # Runs beside the server, keeps the quorums up to date, and closes two gaps of Sentinel:
+    # Runs beside the server, keeps the quorums up to date, sends clients on to the new primary, and closes two gaps of Sentinel:
     # - Sentinel promotes replicas that have missed writes. Such a replica gets the priority 0, which means "never".
     # - A primary that returns during its failover gets writes acknowledged by the replicas that still follow it.
     #   So a replica detaches from a silent primary, and stays away until the Sentinels have decided.
     . /recipe/functions.sh
     . /recipe/quorums.sh
+    . /recipe/connections.sh
     following=$1 state=starting priority=0 attached=no uptime=0
     endorsed='' disagreements=0 vote=0 settled_vote=0 preferred_since='' announced=''
     carriage_return=$(printf '\r')
@@ -520,8 +523,8 @@ data:
     # Observations.
 
     read_server() {
-      info=$(server "$POD_IP" info server replication 2>/dev/null) || return
-      host='' link=down silent=0 copying=0 online=0 actual_priority='' last_uptime=$uptime
+      info=$(server "$POD_IP" info server replication commandstats errorstats 2>/dev/null) || return
+      host='' link=down silent=0 copying=0 online=0 good_replicas=$write_quorum actual_priority='' last_uptime=$uptime
       for line in $info; do
         line=${line%"$carriage_return"}
         case $line in
@@ -531,6 +534,7 @@ data:
           master_sync_in_progress:*) copying=${line#*:} ;;
           slave_priority:*) actual_priority=${line#*:} ;;
           slave*state=online*) online=$((online + 1)) ;;
+          min_slaves_good_slaves:*) good_replicas=${line#*:} ;;
           uptime_in_seconds:*) uptime=${line#*:} ;;
         esac
       done
@@ -633,12 +637,23 @@ data:
     }
 
     # The switchover hook shortens this timeout for a moment, and can be killed before it restores it.
-    restore_failover_timeout() { [ "$failover_timeout" != 1 ] || sentinel "$POD_IP" set db failover-timeout 15000 > /dev/null; }
+    restore_failover_timeout() {
+      case $failover_timeout in
+        1) sentinel "$POD_IP" set db failover-timeout "$usual_failover_timeout" > /dev/null ;;
+        ?*) usual_failover_timeout=$failover_timeout ;;
+      esac
+    }
 
     adjust_quorums() {
       [ -n "$sentinel_quorum" ] || return 0
       adjust_sentinel_quorum $((other_sentinels + 1)) "$sentinel_quorum" "$uptime"
       if [ $state = primary ]; then adjust_write_quorum "$sentinel_quorum" "$online"; else adjust_write_quorum "$sentinel_quorum"; fi
+    }
+
+    close_stray_connections() {
+      if [ $state = primary ] && [ "$good_replicas" -ge "$write_quorum" ]; then takes_writes=yes; else takes_writes=no; fi
+      close_after_demotion "$uptime" $takes_writes
+      [ $takes_writes = yes ] || close_refused_writers "$info"
     }
 
     report() {
@@ -673,6 +688,7 @@ data:
       restore_failover_timeout
       follow_sentinel
       adjust_quorums
+      close_stray_connections
       report
       case $state in
         primary | in_sync) sleep 1 ;;
@@ -730,6 +746,58 @@ data:
     }
     configured_minimum=$(sed -n 's/^min-replicas-to-write  *//p' /recipe/valkey.conf | tail -n 1)
     configured_minimum=${configured_minimum:-1}
+  connections.sh: |
+    # Most client libraries keep their connection after an error. Sentinel closes the connections of a former primary only once,
+    # and clients can reconnect before their node routes the primary's Service to the new primary. So the guard closes them again.
+    led_at=0 closing_after='' errors=''
+
+    # close_connections TEXTS closes the connections whose line in CLIENT LIST has one of these lines.
+    # The Sentinels keep theirs, because they promote no replica to which they are not connected.
+    close_connections() {
+      ids=$(for type in normal pubsub; do server "$POD_IP" client list type $type skipme yes; done | grep -F "$1" |
+        sed -nE '/ name=sentinel-[0-9a-f]{8}-/d; s/^id=([0-9]+) .*/\1/p')
+      [ -z "$ids" ] || echo "guard: closed $(server "$POD_IP" client kill id $ids) connections, because $2"
+    }
+
+    has_primary_label() {
+      label=''
+      read -r label 2>/dev/null < /stowage/pod/role
+      [ "$label" = primary ]
+    }
+
+    # Closes all connections 2, 4, 8 and 16 seconds after the Service has left this pod, because kube-proxy may need ten seconds.
+    # This does not wait for an error: a client may be idle, and a replica accepts PUBLISH although no other member gets the message.
+    # A primary that takes writes keeps its clients even without the label, because they could not reconnect.
+    # close_after_demotion NOW TAKES-WRITES
+    close_after_demotion() {
+      if [ "$2" = yes ] || has_primary_label; then led_at=$1 closing_after=2; fi
+      [ "$closing_after" ] && [ $(($1 - led_at)) -ge "$closing_after" ] || return 0
+      close_connections id= "this member is no longer the primary"
+      if [ "$closing_after" -lt 16 ]; then closing_after=$((closing_after * 2)); else closing_after=''; fi
+    }
+
+    # When the server has refused a write, this closes the connections whose last command has just failed. Readers keep theirs.
+    # close_refused_writers INFO
+    close_refused_writers() {
+      last_errors=$errors errors='' failed='' has_refused=''
+      for line in $1; do
+        case $line in
+          *,rejected_calls=0,failed_calls=0*) continue ;;
+          cmdstat_* | errorstat_READONLY:* | errorstat_NOREPLICAS:*) counter=${line%%:*} ;;
+          *) continue ;;
+        esac
+        counts="<$counter ${line#*rejected_calls=}>"
+        errors=$errors$counts
+        case $last_errors in *"$counts"*) continue ;; esac
+        case $counter in
+          errorstat_*) has_refused=yes ;;
+          # Libraries send UNWATCH after a transaction has failed.
+          cmdstat_exec) failed="$failed exec unwatch" ;;
+          *) failed="$failed ${counter#cmdstat_}" ;;
+        esac
+      done
+      [ -z "$has_refused" ] || close_connections "$(printf ' cmd=%s \n' $failed)" "this member has refused their writes"
+    }
   diagnose.sh: |
     # Prints the cause and its remedy if this member's volume, password or guard keeps it from working.
     . /recipe/functions.sh
@@ -804,8 +872,8 @@ spec:
           # A primary that Sentinel has replaced must not report the epoch of its successor.
           if [ "$role" = master ] && [ "$monitored" != "$me" ]; then echo "$role"; else echo "$role $term"; fi
         }
-    # Writes need a primary and its write quorum among the other members. The primary is asked, because the operator asks
-    # again after leave, when this member's Sentinel monitors nothing.
+    # Writes need a primary and its write quorum among the other members. The primary is asked, because only it knows
+    # which replicas are in sync.
     preDisruption:
       command:
       - sh
@@ -860,6 +928,7 @@ spec:
         # After the promotion, the Sentinel that leads the failover waits for the other replicas. If the new primary fails meanwhile,
         # that Sentinel misses the next failover, and later restores the failed primary. A short timeout ends its wait.
         end_failover() {
+          former_timeout=$(sentinel "$STOWAGE_CANDIDATE_HOST" primary db | field failover-timeout | grep .) || return
           for _ in $(seq 10); do
             [ "$(failover_state "$STOWAGE_CANDIDATE_HOST")" = reconf_slaves ] || break
             # The end of the failover would discard a REPLICAOF that has not been sent yet.
@@ -868,7 +937,7 @@ spec:
             fi
             sleep 0.1
           done
-          sentinel "$STOWAGE_CANDIDATE_HOST" set db failover-timeout 15000 > /dev/null
+          sentinel "$STOWAGE_CANDIDATE_HOST" set db failover-timeout "$former_timeout" > /dev/null
         }
 
         # This member may stop next, and writes then need the other replicas.
@@ -884,6 +953,7 @@ spec:
 
         [ "$(role "$POD_IP")" = master ] || exit 0
         : "${STOWAGE_CANDIDATE_HOST:?no replica can take over}"
+        # Sentinel chooses, which is faster, unless a user has named the candidate or another replica is about to stop.
         case ${STOWAGE_OPERATION_ID:-} in */SwitchoverTo/*) prefer_candidate "$STOWAGE_CANDIDATE_HOST" ;; esac
         addresses=$(addresses) resumed=''
         if for address in $addresses; do obstacle "$address" & done | grep .; then exit 1; fi

@@ -2,6 +2,9 @@
 # Queries of the servers and Sentinels of this shard. The hooks of earlier releases use these functions, too.
 domain=$STOWAGE_PEERS_SERVICE.$STOWAGE_NAMESPACE.svc
 me=$POD_NAME.$domain
+# Sentinel gets this timeout, in milliseconds, whenever its server starts.
+# shellcheck disable=SC2034
+usual_failover_timeout=15000
 
 server() { at=$1; shift; timeout 2 valkey-cli -e -h "$at" "$@"; }
 sentinel() { at=$1; shift; server "$at" -p 26379 sentinel "$@"; }

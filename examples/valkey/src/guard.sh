@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs beside the server, keeps the quorums up to date, and closes two gaps of Sentinel:
+# Runs beside the server, keeps the quorums up to date, sends clients on to the new primary, and closes two gaps of Sentinel:
 # - Sentinel promotes replicas that have missed writes. Such a replica gets the priority 0, which means "never".
 # - A primary that returns during its failover gets writes acknowledged by the replicas that still follow it.
 #   So a replica detaches from a silent primary, and stays away until the Sentinels have decided.
@@ -7,6 +7,8 @@
 . /recipe/functions.sh
 # shellcheck source=examples/valkey/src/quorums.sh
 . /recipe/quorums.sh
+# shellcheck source=examples/valkey/src/connections.sh
+. /recipe/connections.sh
 following=$1 state=starting priority=0 attached=no uptime=0
 endorsed='' disagreements=0 vote=0 settled_vote=0 preferred_since='' announced=''
 carriage_return=$(printf '\r')
@@ -14,8 +16,8 @@ carriage_return=$(printf '\r')
 # Observations.
 
 read_server() {
-  info=$(server "$POD_IP" info server replication 2>/dev/null) || return
-  host='' link=down silent=0 copying=0 online=0 actual_priority='' last_uptime=$uptime
+  info=$(server "$POD_IP" info server replication commandstats errorstats 2>/dev/null) || return
+  host='' link=down silent=0 copying=0 online=0 good_replicas=$write_quorum actual_priority='' last_uptime=$uptime
   for line in $info; do
     line=${line%"$carriage_return"}
     case $line in
@@ -25,6 +27,7 @@ read_server() {
       master_sync_in_progress:*) copying=${line#*:} ;;
       slave_priority:*) actual_priority=${line#*:} ;;
       slave*state=online*) online=$((online + 1)) ;;
+      min_slaves_good_slaves:*) good_replicas=${line#*:} ;;
       uptime_in_seconds:*) uptime=${line#*:} ;;
     esac
   done
@@ -127,12 +130,23 @@ end_preference() {
 }
 
 # The switchover hook shortens this timeout for a moment, and can be killed before it restores it.
-restore_failover_timeout() { [ "$failover_timeout" != 1 ] || sentinel "$POD_IP" set db failover-timeout 15000 > /dev/null; }
+restore_failover_timeout() {
+  case $failover_timeout in
+    1) sentinel "$POD_IP" set db failover-timeout "$usual_failover_timeout" > /dev/null ;;
+    ?*) usual_failover_timeout=$failover_timeout ;;
+  esac
+}
 
 adjust_quorums() {
   [ -n "$sentinel_quorum" ] || return 0
   adjust_sentinel_quorum $((other_sentinels + 1)) "$sentinel_quorum" "$uptime"
   if [ $state = primary ]; then adjust_write_quorum "$sentinel_quorum" "$online"; else adjust_write_quorum "$sentinel_quorum"; fi
+}
+
+close_stray_connections() {
+  if [ $state = primary ] && [ "$good_replicas" -ge "$write_quorum" ]; then takes_writes=yes; else takes_writes=no; fi
+  close_after_demotion "$uptime" $takes_writes
+  [ $takes_writes = yes ] || close_refused_writers "$info"
 }
 
 report() {
@@ -167,6 +181,7 @@ while :; do
   restore_failover_timeout
   follow_sentinel
   adjust_quorums
+  close_stray_connections
   report
   case $state in
     primary | in_sync) sleep 1 ;;

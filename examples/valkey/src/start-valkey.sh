@@ -80,8 +80,8 @@ monitor_primary() {
   # With the quorum 99 a Sentinel votes, but starts no failover: it knows no replica yet.
   sentinel "$POD_IP" primary db > /dev/null 2>&1 || { configured=''; sentinel "$POD_IP" monitor db "$primary" 6379 99; } || return
   # This is done only once, because auth-pass drops the Sentinel's connections, and it could then lead no failover.
-  [ "$configured" ] ||
-    sentinel "$POD_IP" set db auth-pass "$VALKEYCLI_AUTH" down-after-milliseconds 5000 failover-timeout 15000 parallel-syncs 5 || return
+  [ "$configured" ] || sentinel "$POD_IP" set db auth-pass "$VALKEYCLI_AUTH" down-after-milliseconds 5000 \
+    failover-timeout "$usual_failover_timeout" parallel-syncs 5 || return
   configured=yes
 }
 

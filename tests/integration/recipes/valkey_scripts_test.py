@@ -8,11 +8,15 @@ from scripted import FULL_VOLUME, RELEASED, ScriptTest, host
 
 OLD, ME, NEW = host(0), host(1), host(2)
 NO_HISTORY = " none unknown 0 replica"
+LABELLED = {"label": "primary"}
 Replies = dict[str, str]  # by shell pattern for "HOST COMMAND"; the last pattern that matches wins
 
 
 def servers(*steps: Replies, members: int = 3) -> str:
-    """Each sleep of the script begins the next step, and the last one ends the script. "vote" is the epoch of a vote."""
+    """Each sleep of the script begins the next step, and the last one ends the script.
+
+    "saved" is a line of sentinel.conf, and "label" is the pod's role label.
+    """
     cases = "".join(
         f"{'*'.join(map(shlex.quote, f'{number} {pattern}'.split('*')))}) printf %s {shlex.quote(reply)} ;;\n"
         for number, replies in enumerate(steps)
@@ -23,14 +27,15 @@ step=0
 reply() {{ case "$step $*" in {cases} esac; }}
 timeout() {{
   while [ "$1" != -h ]; do shift; done; shift
-  case $* in *' set '* | *replicaof* | *client*) (shift; echo "$step $*") >> /tmp/changes ;; esac
+  case $* in *' set '* | *replicaof* | *'client kill'* | *'client unpause'*) (shift; echo "$step $*") >> /tmp/changes ;; esac
   reply "$@"
 }}
 addresses() {{ seq -f db-0-%g.db-0-peers.shop.svc 0 {members - 1}; }}
 sleep() {{
   step=$((step + 1))
   [ $step -lt {len(steps)} ] || exit 0
-  [ -z "$(reply vote)" ] || echo "sentinel leader-epoch db $(reply vote)" > sentinel.conf
+  [ -z "$(reply saved)" ] || echo "sentinel $(reply saved)" > sentinel.conf
+  reply label > /pod/role
 }}
 """
 
@@ -108,7 +113,7 @@ class Guard(ValkeyTest):
 
     def test_a_replica_that_has_voted_stays_away_until_it_knows_the_result(self) -> None:
         cut, winner_lost = replica("down"), {f"{NEW} -p 26379": ""}
-        voted, back = cut | {"vote": "1"}, cut | leading(OLD)
+        voted, back = cut | {"saved": "leader-epoch db 1"}, cut | leading(OLD)
         self.assertEqual(self.guard(replica(), voted, back | winner_lost), [])
         self.assertIn("primaryauth secret", self.guard(replica(), voted, back))
         self.assertIn("primaryauth secret", self.guard(replica(), cut, back | winner_lost))
@@ -122,9 +127,81 @@ class Guard(ValkeyTest):
             changes = self.guard(replica(), replica(), sentinel_conf=f"sentinel failover-timeout db {timeout}\n")
             self.assertEqual(changes, expected)
 
+    def test_a_tuned_timeout_is_restored(self) -> None:
+        tuned = replica() | {"saved": "failover-timeout db 1"}
+        changes = self.guard(replica(), tuned, sentinel_conf="sentinel failover-timeout db 40000\n")
+        self.assertEqual(changes, ["-p 26379 sentinel set db failover-timeout 40000"])
+
     def test_a_replica_follows_no_primary_that_a_sentinel_of_the_same_epoch_disputes(self) -> None:
         disputed = replica("down") | sentinels(NEW) | leading(NEW) | sentinels(OLD, at=OLD, epoch=1)
         self.assertEqual(self.guard(disputed, disputed), [])
+
+
+def connections(*normal: str) -> Replies:
+    """Each connection is its last command, and its id counts from 1. The Sentinels and one subscriber have higher ids."""
+    lines = "".join(f"id={number} name= cmd={command} user=default\n" for number, command in enumerate(normal, 1))
+    return {
+        "* client list type normal *": f"{lines}id=80 name=sentinel-0123abcd-cmd cmd=exec user=default\n",
+        "* client list type pubsub *": "id=81 name=sentinel-0123abcd-pubsub cmd=subscribe user=default\n"
+        "id=90 name= cmd=subscribe user=default\n",
+    }
+
+
+def with_info(state: Replies, *lines: str) -> Replies:
+    return state | {f"{ME} info *": state[f"{ME} info *"] + "".join(f"{line}\r\n" for line in lines)}
+
+
+def failures(**counts: int) -> list[str]:
+    """An error has a name in capitals, and a command one in small letters."""
+    return [
+        f"errorstat_{name}:count={count}"
+        if name.isupper()
+        else f"cmdstat_{name}:calls={count},usec=0,usec_per_call=0.00,rejected_calls={count},failed_calls=0"
+        for name, count in counts.items()
+    ]
+
+
+class StrayClients(ValkeyTest):
+    def primary(self, uptime: int = 1, good_replicas: int = 2) -> Replies:
+        quorum = {"* config get *": "min-replicas-to-write\n1\n"}
+        return sentinels(ME) | info(f"min_slaves_good_slaves:{good_replicas}", uptime=uptime) | quorum
+
+    def closed(self, *steps: Replies, commands: tuple[str, ...] = ("get",)) -> dict[int, str]:
+        """Returns the ids of the closed connections, by step."""
+        self.guard(*(step | connections(*commands) for step in steps))
+        changes = [line.split(" client kill id ") for line in (self.root / "tmp/changes").read_text().splitlines()]
+        return {int(change[0]): change[1] for change in changes if len(change) == 2}
+
+    def test_a_former_primary_closes_all_connections_four_times_but_not_those_of_the_sentinels(self) -> None:
+        later = [replica(uptime=1 + second) for second in range(1, 40)]
+        self.assertEqual(self.closed(self.primary(), *later), dict.fromkeys((2, 4, 8, 16), "1 90"))
+
+    def test_that_begins_when_the_label_has_moved(self) -> None:
+        labelled = [replica(uptime=uptime) | LABELLED for uptime in (100, 200)]
+        self.assertEqual(self.closed(self.primary(), *labelled, replica(uptime=202)), {3: "1 90"})
+
+    def test_it_ends_when_the_member_takes_writes_again(self) -> None:
+        self.assertEqual(self.closed(self.primary(), replica(uptime=2), self.primary(3), self.primary(30)), {})
+
+    def test_a_primary_without_replicas_keeps_its_readers_until_it_is_replaced(self) -> None:
+        alone = self.primary(20, good_replicas=0) | LABELLED
+        self.assertEqual(self.closed(self.primary(), alone, self.primary(22, good_replicas=0)), {2: "1 90"})
+
+    def test_another_replica_closes_nothing(self) -> None:
+        self.assertEqual(self.closed(*(replica(uptime=uptime) for uptime in (1, 3, 5, 10))), {})
+
+    def test_a_refused_write_closes_only_the_connections_of_writers(self) -> None:
+        commands = ("get", "set", "evalsha", "exec", "unwatch", "setex")
+        for before, after, expected in (
+            ({"get": 1}, {"set": 1, "READONLY": 1}, {1: "2"}),
+            ({}, {"set": 1, "NOREPLICAS": 1}, {1: "2"}),
+            ({}, {"evalsha": 1, "READONLY": 1}, {1: "3"}),
+            ({}, {"exec": 1, "set": 1, "READONLY": 1}, {1: "2 4 5"}),
+            ({}, {"get": 1, "WRONGTYPE": 1}, {}),
+        ):
+            with self.subTest(after):
+                first, second = (with_info(replica(), *failures(**counts)) for counts in (before, before | after))
+                self.assertEqual(self.closed(first, second, second, commands=commands), expected)
 
 
 class WatchedSentinel(ValkeyTest):
@@ -296,7 +373,8 @@ class Reports(ValkeyTest):
 
 def failover(state: str, flags: str = "slave") -> Replies:
     """The answers of the candidate's Sentinel. The flags are those of the other replica."""
-    return {f"{NEW} * primary db": f"failover-state\n{state}\n", f"{NEW} * replicas db": f"flags\n{flags}\n"}
+    primary = f"failover-state\n{state}\nfailover-timeout\n40000\n"
+    return {f"{NEW} * primary db": primary, f"{NEW} * replicas db": f"flags\n{flags}\n"}
 
 
 class Switchover(ValkeyTest):
@@ -348,7 +426,12 @@ sentinel() { [ "$2" != failover ] || sleep; at=$1; shift; server "$at" -p 26379 
             self.DEMOTED | failover("reconf_slaves", "slave,reconf_sent"),
             self.DONE,
         )
-        self.assertEqual(changes[1:], ["3 failover-timeout 1", "4 failover-timeout 15000"])
+        self.assertEqual(changes[1:], ["3 failover-timeout 1", "4 failover-timeout 40000"])
+
+    def test_a_named_candidate_is_preferred_before_the_failover_begins(self) -> None:
+        self.variables["STOWAGE_OPERATION_ID"] = "uid/SwitchoverTo/1"
+        seen = {f"{NEW} * note-volume": "~2,own,a\n", f"{NEW} * replicas db": f"ip\n{NEW}\nslave-priority\n1\n"}
+        self.assertEqual(self.switchover(self.DONE, before=seen)[0], "0 config set replica-priority 1")
 
     def test_the_hook_fails_if_the_member_takes_over_again_before_the_replicas_follow(self) -> None:
         self.switchover(self.DEMOTED | leading(NEW, online=1), self.DEMOTED, leading(ME), status=1)

@@ -31,6 +31,7 @@ obstacle() {
 # After the promotion, the Sentinel that leads the failover waits for the other replicas. If the new primary fails meanwhile,
 # that Sentinel misses the next failover, and later restores the failed primary. A short timeout ends its wait.
 end_failover() {
+  former_timeout=$(sentinel "$STOWAGE_CANDIDATE_HOST" primary db | field failover-timeout | grep .) || return
   for _ in $(seq 10); do
     [ "$(failover_state "$STOWAGE_CANDIDATE_HOST")" = reconf_slaves ] || break
     # The end of the failover would discard a REPLICAOF that has not been sent yet.
@@ -39,7 +40,7 @@ end_failover() {
     fi
     sleep 0.1
   done
-  sentinel "$STOWAGE_CANDIDATE_HOST" set db failover-timeout 15000 > /dev/null
+  sentinel "$STOWAGE_CANDIDATE_HOST" set db failover-timeout "$former_timeout" > /dev/null
 }
 
 # This member may stop next, and writes then need the other replicas.
@@ -55,6 +56,7 @@ await_replicas() {
 
 [ "$(role "$POD_IP")" = master ] || exit 0
 : "${STOWAGE_CANDIDATE_HOST:?no replica can take over}"
+# Sentinel chooses, which is faster, unless a user has named the candidate or another replica is about to stop.
 case ${STOWAGE_OPERATION_ID:-} in */SwitchoverTo/*) prefer_candidate "$STOWAGE_CANDIDATE_HOST" ;; esac
 addresses=$(addresses) resumed=''
 if for address in $addresses; do obstacle "$address" & done | grep .; then exit 1; fi
