@@ -36,10 +36,12 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   model    every interleaving of passes, writes, deaths and pods' lives, two steps deeper than in make test; any two faults during hooks
   lives    fifty times as many random lives of groups as in make test
   groups   500 groups in one cluster          etcd   etcd itself, 3 shards of 3 members, while clients write
-  recipes  etcd, Valkey, PostgreSQL and ZooKeeper: 20 restarts, 5 rounds of drains and scaling, beside StatefulSets
+  recipes  etcd, Valkey, PostgreSQL and ZooKeeper: 20 restarts, 5 rounds of drains and scaling, beside StatefulSets;
+           stock clients in 20 switchovers
   faults   the same four in 45 unplanned faults, by a random seed, and in ten network partitions;
            a lost node and a lost volume beside StatefulSets
-  restores  the same four: backups, restores and clones; the upgrade from the last release; switchovers; reverted edits
+  restores  the same four: backups, restores and clones; the upgrade from the last release; switchovers; reverted edits;
+           the blocks of the examples' pages
   flood    what happens to leases without the chart's FlowSchemas
   prometheus3  every expression of dashboards and alerts, answered by a Prometheus 3
   soak     two schedulers beside each other for two minutes
@@ -141,9 +143,13 @@ restores() {
   for test in etcd valkey postgresql zookeeper; do
     step "restores-$test" env STOWAGE_RECIPES="$test" "tests/integration/recipes/${test}_test.py" "$BUILD"
   done
+  for test in pages upgrade_steps; do
+    step "restores-$test" "tests/integration/recipes/${test}_test.py" "$BUILD"
+  done
   step restores-upgrade tests/integration/operator/upgrade_test.py "$BUILD"
   step restores-long-hooks tests/integration/recipes/long_hooks_test.py "$BUILD"
   step restores-valkey-reverts tests/integration/recipes/valkey_reverts_test.py "$BUILD"
+  step restores-backup-guide tests/integration/recipes/backup_guide_test.py "$BUILD"
   step restores-postgresql-dumps tests/integration/recipes/postgresql_dump_test.py
 }
 
@@ -217,6 +223,7 @@ part() {
       step "$1-spreading" tests/integration/operator/spreading_test.py "$BUILD"
       step "$1-karpenter" tests/integration/operator/karpenter_test.py "$BUILD"
       step "$1-removed-shard" tests/integration/recipes/removed_shard_test.py "$BUILD"
+      step "$1-stock-clients" env STOWAGE_SWITCHOVERS=20 tests/integration/recipes/stock_clients_test.py "$BUILD"
       step "$1-migration" tests/integration/recipes/migration_test.py "$BUILD"
       step "$1-valkey-cluster" tests/integration/recipes/valkey_cluster_test.py "$BUILD" ;;
     faults) faults ;;

@@ -19,6 +19,7 @@ import manifests
 import network
 import volumes
 from api_server import wait_for
+from clients import pg8000
 from cluster import ROOT, Object
 from workloads import PATIENCE, Group, clients_of, open_cluster, start_nodes
 
@@ -222,12 +223,16 @@ class Postgresql(unittest.TestCase):
             item["metadata"] = {key: item["metadata"].get(key, {}) for key in ("name", "labels", "annotations")}
         copy.password = "a new 'password'"
         copy.create_namespace()
+        self.cluster.shell(f"examples/create-secret.sh {copy.namespace} postgresql-app password")
         claims = [one for ordinal, folder in enumerate(folders) for one in volumes.restored(copy, ordinal, folder)]
         self.cluster.apply(copy.namespace, claims + items)
         copy.submit()
         self.cluster.shell(await_message(copy, "original's foreign servers.*?(kubectl exec .*? /tmp/connections)")[1])
         copy.apply()
         self.assertLess(numbers, write_some(copy))
+        address, password = copy.members()[0]["status"]["podIP"], copy.secret("postgresql-app")["password"]
+        with pg8000.native.Connection("app", host=address, password=password, ssl_context=False) as client:
+            self.assertEqual(client.run("SELECT current_database()"), [["app"]])
         for pair in network.contacts():
             pods = [self.cluster.by_address[address] for address in pair if address in self.cluster.by_address]
             self.assertLessEqual(len({pod["metadata"]["namespace"] for pod in pods}), 1, pair)
