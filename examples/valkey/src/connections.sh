@@ -1,7 +1,7 @@
 #!/bin/sh
 # Most client libraries keep their connection after an error. Sentinel closes the connections of a former primary only once,
 # and clients can reconnect before their node routes the primary's Service to the new primary. So the guard closes them again.
-led_at=0 closing_after='' errors=''
+led_at=0 closing_after='' label='' errors=''
 
 # close_connections TEXTS closes the connections whose line in CLIENT LIST has one of these lines.
 # The Sentinels keep theirs, because they promote no replica to which they are not connected.
@@ -12,18 +12,19 @@ close_connections() {
   [ -z "$ids" ] || echo "guard: closed $(server "$POD_IP" client kill id $ids) connections, because $2"
 }
 
-has_primary_label() {
-  label=''
-  read -r label 2>/dev/null < /stowage/pod/role
-  [ "$label" = primary ]
-}
-
-# Closes all connections 2, 4, 8 and 16 seconds after the Service has left this pod, because kube-proxy may need ten seconds.
+# Closes all connections 2, 4, 8 and 16 seconds after a demotion, because kube-proxy may need ten seconds. The count begins again
+# when the pod loses its role label, which is much later if the operator is down.
 # This does not wait for an error: a client may be idle, and a replica accepts PUBLISH although no other member gets the message.
-# A primary that takes writes keeps its clients even without the label, because they could not reconnect.
-# close_after_demotion NOW TAKES-WRITES
+# close_after_demotion NOW LAST-LOOK STANDING
 close_after_demotion() {
-  if [ "$2" = yes ] || has_primary_label; then led_at=$1 closing_after=2; fi
+  last_label=$label label=''
+  read -r label 2>/dev/null < /stowage/pod/role
+  case $3,$last_label,$label in
+    # A primary that takes writes keeps its clients even without the label, because they could not reconnect.
+    writable,* | alone,*,primary) led_at=$1 closing_after=2 ;;
+    *,primary) ;;
+    *,primary,*) led_at=$2 closing_after=2 ;;
+  esac
   [ "$closing_after" ] && [ $(($1 - led_at)) -ge "$closing_after" ] || return 0
   close_connections id= "this member is no longer the primary"
   if [ "$closing_after" -lt 16 ]; then closing_after=$((closing_after * 2)); else closing_after=''; fi

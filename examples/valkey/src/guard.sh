@@ -144,9 +144,12 @@ adjust_quorums() {
 }
 
 close_stray_connections() {
-  if [ $state = primary ] && [ "$good_replicas" -ge "$write_quorum" ]; then takes_writes=yes; else takes_writes=no; fi
-  close_after_demotion "$uptime" $takes_writes
-  [ $takes_writes = yes ] || close_refused_writers "$info"
+  if [ $state != primary ]; then standing=replica
+  elif [ "$good_replicas" -lt "$write_quorum" ]; then standing=alone
+  else standing=writable
+  fi
+  close_after_demotion "$uptime" "$last_uptime" $standing
+  [ $standing = writable ] || close_refused_writers "$info"
 }
 
 report() {

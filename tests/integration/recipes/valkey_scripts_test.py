@@ -176,9 +176,10 @@ class StrayClients(ValkeyTest):
         later = [replica(uptime=1 + second) for second in range(1, 40)]
         self.assertEqual(self.closed(self.primary(), *later), dict.fromkeys((2, 4, 8, 16), "1 90"))
 
-    def test_that_begins_when_the_label_has_moved(self) -> None:
-        labelled = [replica(uptime=uptime) | LABELLED for uptime in (100, 200)]
-        self.assertEqual(self.closed(self.primary(), *labelled, replica(uptime=202)), {3: "1 90"})
+    def test_it_does_not_wait_for_a_late_label_and_begins_again_when_the_label_has_moved(self) -> None:
+        labelled = [replica(uptime=uptime) | LABELLED for uptime in (3, 5, 9, 17, 100, 200)]
+        closed = self.closed(self.primary(), *labelled, replica(uptime=201), replica(uptime=202))
+        self.assertEqual(list(closed), [1, 2, 3, 4, 8])
 
     def test_it_ends_when_the_member_takes_writes_again(self) -> None:
         self.assertEqual(self.closed(self.primary(), replica(uptime=2), self.primary(3), self.primary(30)), {})
