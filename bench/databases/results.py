@@ -23,7 +23,7 @@ class Result:
     case: Case
     leaders: list[int]  # the ordinals of the members that have led, in order
     gaps: list[float]  # of the client that tries the pods, in seconds
-    service_gaps: list[float] | None  # of the client of the leader's Service, if there is one
+    service_gaps: list[float] | None  # of the stock client of a group's Service
     acknowledged: int
     lost: int
     steps: int
@@ -106,7 +106,7 @@ def table(headings: list[str], rows: list[list[str]]) -> str:
 
 
 def table_of_cases(comparisons: list[Comparison]) -> str:
-    headings = ["system", "situation", "first leader", "seconds without writes", "through the leader's Service"]
+    headings = ["system", "situation", "first leader", "seconds without writes", "through the Service"]
     headings += ["writes lost", "leader's moves", "steps by hand", "duration in seconds", "better policy"]
 
     def cells(each: Comparison) -> list[str]:

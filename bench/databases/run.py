@@ -79,7 +79,7 @@ def measure(workload: Workload, case: Case) -> Result:
     pods = workload.pods()
     with contextlib.ExitStack() as stack:
         writers = [routes.PodByPod(workload, pods[ordinal])]
-        if workload.selector:
+        if case.side == GROUP:
             writers.append(stack.enter_context(routes.through_service(workload)))
         for writer in writers:
             stack.enter_context(writer.writing())
@@ -100,7 +100,7 @@ def measure(workload: Workload, case: Case) -> Result:
         case=case,
         leaders=led,
         gaps=gaps[0],
-        service_gaps=gaps[1] if workload.selector else None,
+        service_gaps=gaps[1] if case.side == GROUP else None,
         acknowledged=len(acknowledged),
         lost=len(acknowledged - workload.writer.read()),
         steps=steps,

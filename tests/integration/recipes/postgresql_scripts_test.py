@@ -204,5 +204,27 @@ class Hooks(unittest.TestCase):
         self.assertRegex(hook("post-restart", DETACHED | {"patroni": {"scope": "own"}}), f"reinit --force own {A}$")
 
 
+class StrayClients(unittest.TestCase):
+    def closing_times(self, event: str, role: str, label_until: int = 0) -> list[int]:
+        """Returns the seconds at which disconnect.sh closes connections."""
+        programs = f"""
+now=0
+sleep() {{ now=$((now + $1)); }}
+grep() {{ [ $now -lt {label_until} ]; }}
+psql() {{ echo $now; }}
+"""
+        words = ["sh", "-c", programs + (SOURCES / "disconnect.sh").read_text(), "-", event, role, "postgresql"]
+        return [int(line) for line in subprocess.check_output(words, text=True, timeout=60).split()]
+
+    def test_a_former_primary_closes_connections_until_the_service_has_left_it(self) -> None:
+        self.assertEqual(self.closing_times("on_role_change", "replica"), [2, 4, 8, 16])
+        for event in ("on_role_change", "on_start"):
+            self.assertEqual(self.closing_times(event, "replica", label_until=4), [2, 4, 6, 8, 12, 20])
+
+    def test_other_members_close_none(self) -> None:
+        self.assertEqual(self.closing_times("on_start", "replica"), [])
+        self.assertEqual(self.closing_times("on_role_change", "primary", label_until=4), [])
+
+
 if __name__ == "__main__":
     unittest.main(argv=["postgresql_scripts_test"], verbosity=2)

@@ -24,6 +24,8 @@ class Pause(NamedTuple):
 class Writer:
     """Keeps its connection until a write fails. Then it connects to the next of the current addresses."""
 
+    keeps_connection = False  # For clients that decide themselves when to reconnect.
+
     def __init__(
         self,
         client: Callable[[str, float], Any],
@@ -73,8 +75,9 @@ class Writer:
                 if not errors or repr(error) != self.error:
                     errors.append(f"{time.monotonic() - self.last:.1f} s {error!r:.80}")
                 self.error = repr(error)
-                close(connection)
-                connection = None
+                if not self.keeps_connection:
+                    close(connection)
+                    connection = None
             stop.wait(began + self.period - time.monotonic())
         close(connection)
 
