@@ -40,8 +40,6 @@ class DryRun(unittest.TestCase):
                     release="dry",
                     namespace="open" if "hostNetwork" in values.read_text() else "other",
                 )
-                for document in shown:
-                    document["metadata"].pop("annotations", None)
                 shown = [d for d in shown if d["kind"] != "CustomResourceDefinition"]
                 kinds |= {d["kind"] for d in shown}
                 done = chart.command(
