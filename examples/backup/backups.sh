@@ -178,6 +178,8 @@ delete_group() {
   volumes=$(kube get pvc -l "stowage.dev/group=$group" -o 'jsonpath={.items[*].spec.volumeName}')
   for volume in $volumes; do retain "$volume"; done
   kube delete "statefulgroup/$group" --ignore-not-found
+  # The pod of a failed restore would keep its claim from being deleted.
+  kube delete jobs -l "stowage.dev/restore-of=$group" --cascade=foreground
   kube delete pvc -l "stowage.dev/group=$group"
   say "These volumes still have the members' data: ${volumes:-none}"
 }

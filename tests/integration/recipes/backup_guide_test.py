@@ -96,6 +96,9 @@ class BackupGuide(unittest.TestCase):
         self.assertIn(max(dumps(first)), guide.follow("List the dumps"))
         kept = dumps(first), dumps(second)
 
+        manifest = other.shell.run('examples/backup/backups.sh print "$SYSTEM" "$NS" "$GROUP"')
+        self.assertIn("secretName: other-tls", manifest)
+
         other.set(ARCHIVE=guide.archive())
         other.refuse("Copy dumps into a cluster", "the archive has the dumps of the group etcd")
         other.follow("Schedule backups", options="--claim etcd-backups")
@@ -103,7 +106,8 @@ class BackupGuide(unittest.TestCase):
         other.follow("Schedule backups", options="--claim other-backups")
         guide.follow("Delete a damaged group")
         guide.refuse("Restore a dump", "the dumps of the group other, not of etcd", "--claim other-backups")
-        guide.follow("Restore a dump")
+        guide.refuse("Restore a dump", "has no backup 20200101T000000Z", "--dump 20200101T000000Z")
+        guide.follow("Delete a damaged group", "Restore a dump")
         first.apply()
         self.assertEqual((first.writer.read(), second.writer.read()), ({1, 3}, {2}))
         self.assertTrue((dumps(first), dumps(second)) == kept, "the dumps have changed")
