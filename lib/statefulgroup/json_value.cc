@@ -18,6 +18,12 @@ std::string toText(const Json& value) {
   return value.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
+const Json& listOf(const Json& owner, const char* name) {
+  static const Json kEmpty = Json::array();
+  const Json* list = memberOf(owner, name);
+  return list != nullptr && list->is_array() ? *list : kEmpty;
+}
+
 Json toJson(const kubeapi::Labels& labels) {
   Json object = Json::object();
   for (const auto& [key, value] : labels) object[key.str()] = value.view();

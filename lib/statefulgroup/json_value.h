@@ -22,6 +22,8 @@ std::string toText(const Json& value);
 
 using kubeapi::memberOf;
 using kubeapi::textOf;
+// Returns an empty list if the member is missing or has another type.
+const Json& listOf(const Json& owner, const char* name);
 
 Json toJson(const kubeapi::Labels& labels);
 

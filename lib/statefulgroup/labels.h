@@ -82,6 +82,8 @@ inline constexpr std::string_view kNewPodsAnnotation = "stowage.dev/new-pods";
 // has left, then the group's uid.
 inline constexpr std::string_view kQuarantineAnnotation = "stowage.dev/quarantined";
 inline constexpr std::string_view kLeavingMark = "leaving ";
+// Annotation of groups: the claim templates, separated by commas, that pods may stop mounting.
+inline constexpr std::string_view kUnmountAnnotation = "stowage.dev/unmount";
 
 // Finalizer of groups: the operator stops the pods in order before the group is deleted.
 inline constexpr std::string_view kFinalizer = "stowage.dev/orderly-shutdown";

@@ -51,6 +51,19 @@ Answer removeOwner(const kubeapi::StatefulGroup& group, GroupWrites& writes,
                         : writes.giveAway(Resource::kClaims, name, preconditions, patch.dump());
 }
 
+// Argo CD takes a claim that has its tracking label and no owner for one of its own objects. It
+// would prune the claim once the StatefulSet is gone. Options that the user has set are kept.
+void protectFromArgoCd(const Json& metadata, Json& annotations) {
+  constexpr const char* kKey = "argocd.argoproj.io/sync-options";
+  const Json* present = memberOf(metadata, "annotations");
+  std::string options = present == nullptr ? "" : textOf(*present, kKey);
+  for (const std::string option : {"Prune=", "Delete="}) {
+    if (options.find(option) == std::string::npos)
+      options += (options.empty() ? "" : ",") + option + "false";
+  }
+  annotations[kKey] = options;
+}
+
 }  // namespace
 
 std::optional<Replica> replicaOfClaim(const kubeapi::ObjectMeta& claim) {
@@ -75,11 +88,15 @@ Answer adoptClaim(const kubeapi::StatefulGroup& group, GroupWrites& writes, cons
   if (metadata == nullptr) return unreadable("of " + group.meta.name.str());
   Json owners = ownersWithout(
       *metadata, [](const Json& owner) { return textOf(owner, "kind") == "StatefulGroup"; });
-  if (group.spec.claim_retention.when_deleted == kubeapi::group::Retention::kDelete)
+  Json annotations = {{std::string(kAdoptedAnnotation), "true"}};
+  if (group.spec.claim_retention.when_deleted == kubeapi::group::Retention::kDelete) {
     owners.push_back(ownerReference(group.meta, Ownership::kDependent));
+  } else {
+    protectFromArgoCd(*metadata, annotations);
+  }
   const Json patch = {{"metadata",
                        {{"labels", identityLabels(group, replica)},
-                        {"annotations", {{std::string(kAdoptedAnnotation), "true"}}},
+                        {"annotations", std::move(annotations)},
                         {"ownerReferences", std::move(owners)}}}};
   return writes.patch(Resource::kClaims, textOf(*metadata, "name"),
                       {textOf(*metadata, "uid"), textOf(*metadata, "resourceVersion")},

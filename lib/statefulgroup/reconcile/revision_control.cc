@@ -9,6 +9,7 @@
 #include "statefulgroup/reconcile/dry_run.h"
 #include "statefulgroup/reconcile/live_objects.h"
 #include "statefulgroup/reconcile/member_inputs.h"
+#include "statefulgroup/reconcile/mount_check.h"
 #include "statefulgroup/render/pod_renderer.h"
 #include "statefulgroup/render/revision_renderer.h"
 #include "statefulgroup/revision_content.h"
@@ -80,6 +81,7 @@ std::optional<ReconcileResult> RevisionControl::sync() {
         markPendingRevision(*choice.revision);
         return std::nullopt;
       case RevisionChoice::Kind::kBump:
+        if (!accepts(checkMounts(context_, history_, *choice.revision))) return std::nullopt;
         return renumber(*choice.revision);
       case RevisionChoice::Kind::kCreate: {
         if (auto end = create(choice)) return end;
@@ -153,18 +155,23 @@ Answer RevisionControl::recreate(const Revision& revision) {
   return context_.writes.create(Resource::kRevisions, name, render(context_.group, revision));
 }
 
-// If this returns nullopt without setting `frozen_because_`, another revision has the name.
-std::optional<ReconcileResult> RevisionControl::create(const RevisionChoice& choice) {
-  template_check_ = tryTemplate(*choice.revision);
+// Records the result of a check, and freezes the members unless the template has passed it.
+bool RevisionControl::accepts(TemplateCheck check) {
+  template_check_ = std::move(check);
   if (template_check_.state == TemplateCheck::State::kUnknown) {
     freezeAfterFailure("trying the template: " + template_check_.message);
-    return std::nullopt;
-  }
-  if (template_check_.state == TemplateCheck::State::kRejected) {
-    freeze("the API server accepts no pod of the template");
+  } else if (template_check_.state == TemplateCheck::State::kRejected) {
+    freeze("the template is rejected; the condition TemplateValid says why");
     result_.requeueAfter(kRequeueAfterRejection);
-    return std::nullopt;
   }
+  return template_check_.state == TemplateCheck::State::kValid;
+}
+
+// If this returns nullopt without setting `frozen_because_`, another revision has the name.
+std::optional<ReconcileResult> RevisionControl::create(const RevisionChoice& choice) {
+  if (!accepts(checkMounts(context_, history_, *choice.revision)) ||
+      !accepts(tryTemplate(*choice.revision)))
+    return std::nullopt;
   const std::string& name = choice.revision->name();
   const Answer answer =
       context_.writes.create(Resource::kRevisions, name, render(context_.group, *choice.revision));

@@ -1,6 +1,6 @@
-// RevisionControl: the ControllerRevision of a group's spec. A new spec is tried on the API server
-// first: if no pod of its template is accepted, members keep the revisions that they have.
-// Belongs to one reconcile; not thread safe.
+// RevisionControl: the ControllerRevision of a group's spec. A new spec is checked first. If its
+// pods would lose a claim, or the API server accepts none, members keep the revisions that they
+// have. Belongs to one reconcile; not thread safe.
 #pragma once
 
 #include <optional>
@@ -45,6 +45,7 @@ class RevisionControl {
   controlloop::ReconcileResult renumber(const Revision& revision);
   void markPendingRevision(const Revision& revision);
   Answer recreate(const Revision& revision);
+  bool accepts(TemplateCheck check);
   void keepTargets();
   void freeze(const std::string& why);
   void freezeAfterFailure(const std::string& why);

@@ -19,12 +19,6 @@ using base::Status;
 
 constexpr std::array kContainerKinds = {"containers", "initContainers"};
 
-const Json& listOf(const Json& pod, const char* name) {
-  static const Json kNone = Json::array();
-  const Json* list = memberOf(pod.at("spec"), name);
-  return list != nullptr && list->is_array() ? *list : kNone;
-}
-
 // Returns the container's requests or limits, and creates the object if it is missing.
 Json& amountsIn(Json& container, const char* kind) {
   Json& resources = container["resources"];
@@ -66,9 +60,9 @@ class PatchWriter {
   bool eachChanged(Json& patch, const char* member, Change change) {
     bool any = false;
     for (const char* kind : kContainerKinds) {
-      Json there = listOf(live_, kind);
-      const Json& before = listOf(before_, kind);
-      const Json& after = listOf(after_, kind);
+      Json there = listOf(live_.at("spec"), kind);
+      const Json& before = listOf(before_.at("spec"), kind);
+      const Json& after = listOf(after_.at("spec"), kind);
       bool changed = false;
       for (std::size_t i = 0; i < after.size() && i < before.size(); ++i) {
         if (before[i].value(member, Json()) == after[i].value(member, Json())) continue;
@@ -119,10 +113,10 @@ class PatchWriter {
   }
 
   bool addTolerations(Json& patch) {
-    const Json& before = listOf(before_, "tolerations");
-    Json there = listOf(live_, "tolerations");
+    const Json& before = listOf(before_.at("spec"), "tolerations");
+    Json there = listOf(live_.at("spec"), "tolerations");
     bool any = false;
-    for (const Json& wanted : listOf(after_, "tolerations")) {
+    for (const Json& wanted : listOf(after_.at("spec"), "tolerations")) {
       if (std::find(before.begin(), before.end(), wanted) != before.end() ||
           std::find(there.begin(), there.end(), wanted) != there.end()) {
         continue;

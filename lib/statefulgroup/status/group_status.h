@@ -14,7 +14,7 @@ namespace stowage::statefulgroup {
 // The answer of the API server to a dry run with a pod of the present template.
 struct TemplateCheck {
   enum class State : std::uint8_t { kUnknown, kValid, kRejected } state = State::kUnknown;
-  std::string message;  // the API server's error
+  std::string message;  // why the template is not valid, or could not be checked
 };
 
 // The progress of agent.removeShard in the last unreleased shard.

@@ -13,11 +13,12 @@ using statefulgroup::Resource;
 
 namespace {
 
-// "db-0-1" -> {"0", 1}
+// "db-0-1" and "db-1" -> {"0", 1}
 std::pair<std::string, int> placeOf(const std::string& pod) {
   const auto last = pod.rfind('-');
   const auto before = pod.rfind('-', last - 1);
-  return {pod.substr(before + 1, last - before - 1), std::stoi(pod.substr(last + 1))};
+  const std::string shard = before == std::string::npos ? "0" : pod.substr(before + 1, last - before - 1);
+  return {shard, std::stoi(pod.substr(last + 1))};
 }
 
 std::string ownerOf(const Json& object) {

@@ -96,7 +96,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The API server refuses the template of {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.group }}.
+          summary: The template of {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.group }} is refused.
           description: The pods keep their old revision until you fix the template.
           runbook_url: docs/runbooks/StowageGroupTemplateRejected.md
       - alert: StowageGroupBudgetConflict

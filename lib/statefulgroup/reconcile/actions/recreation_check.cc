@@ -8,6 +8,7 @@
 #include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/recreation.h"
 #include "statefulgroup/reconcile/actions/member_claims.h"
+#include "statefulgroup/reconcile/actions/node_check.h"
 #include "statefulgroup/reconcile/claim_adoption.h"
 #include "statefulgroup/reconcile/dry_run.h"
 #include "statefulgroup/reconcile/live_objects.h"
@@ -107,6 +108,10 @@ ActionResult tryNextPod(const ActionContext& context, const RemovePod& action) {
   const std::string name = action.pod->meta.name.str();
   const std::string pod = renderPod(
       inputsOf(context.observed, context.names, *next, action.replica, slotOf(*action.pod)));
+  if (const auto decoded = kubeapi::Decoder<kubeapi::Pod>().object(pod)) {
+    if (const std::string why = nodeObstacle(context, *action.pod, **decoded); !why.empty())
+      return keepsPod(fmt::format("{} keeps its pod: {}", name, why));
+  }
   const Answer answer =
       context.ports.api.create({Resource::kPods, context.writes.ns(), name}, pod, DryRun::kYes);
   const TemplateCheck::State verdict = judgeDryRun(answer).state;
