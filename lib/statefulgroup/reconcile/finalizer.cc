@@ -43,7 +43,9 @@ bool hasFinalizer(const kubeapi::StatefulGroup& group) {
 }
 
 std::optional<ReconcileResult> syncFinalizer(const GroupContext& context) {
-  const bool wanted = context.group.spec.termination_order == TerminationOrder::kRoleAware;
+  // The pods of a migrated group may have to go back to a StatefulSet (statefulset_conflict.h).
+  const bool wanted = context.group.spec.termination_order == TerminationOrder::kRoleAware ||
+                      !context.names.sharded();
   if (hasFinalizer(context.group) == wanted) return std::nullopt;
   std::vector<Symbol> finalizers = context.group.meta.finalizers;
   if (wanted) {

@@ -10,7 +10,7 @@
 
 namespace stowage::statefulgroup {
 
-// Adds or removes the finalizer as spec.terminationOrder asks for.
+// Adds or removes the finalizer as spec.terminationOrder and spec.naming require.
 std::optional<controlloop::ReconcileResult> syncFinalizer(const GroupContext& context);
 
 // The group is being deleted: removes the finalizer once no pod is left. `may_release` says that

@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "statefulgroup/json_value.h"
+#include "kubeapi/workloads.h"
+#include "statefulgroup/plan/ownership.h"
 #include "statefulgroup/reconcile/live_objects.h"
 
 namespace stowage::statefulgroup {
@@ -22,14 +23,50 @@ std::string findStatefulSetConflict(const GroupContext& context, ResultBuilder& 
     const kubeapi::Condition* before = kubeapi::findCondition(group.status.conditions, "Degraded");
     return before != nullptr && before->reason == "StatefulSetConflict" ? before->message : "";
   }
-  const auto object = answer.ok() ? parseJson(answer.body) : std::nullopt;
-  const Json* metadata = object ? memberOf(*object, "metadata") : nullptr;
-  if (metadata == nullptr || !textOf(*metadata, "deletionTimestamp").empty()) return {};
+  const auto statefulset = decode<kubeapi::StatefulSet>(answer);
+  if (statefulset == nullptr || statefulset->meta.deletion_time) return {};
   return fmt::format(
       "StatefulSet {0} competes for the group's pods and claims; remove it from the Helm release "
       "or manifests that create it, and run: kubectl delete statefulset {0} -n {1} "
       "--cascade=orphan",
       group.meta.name.view(), group.meta.ns.view());
+}
+
+std::optional<controlloop::ReconcileResult> releaseToStatefulSet(const GroupContext& context,
+                                                                 ResultBuilder& result) {
+  if (context.names.sharded() || context.observed.pods.empty()) return std::nullopt;
+  const std::string name = context.group.meta.name.str();
+  const Answer answer = context.writes.get(Resource::kStatefulSets, name);
+  // A role that does not allow this read must not keep the group from ever being deleted.
+  if (readFailed(answer) && answer.code != base::Code::kForbidden) {
+    result.fail(answer, "reading StatefulSet " + name);
+    return result.requeueSoon();
+  }
+  const auto statefulset = decode<kubeapi::StatefulSet>(answer);
+  if (statefulset == nullptr || statefulset->meta.deletion_time) return std::nullopt;
+  bool releases = false;
+  for (const auto& pod : context.observed.pods) {
+    const std::string member = pod->meta.name.str();
+    if (!isOwnedBy(pod->meta, context.group) || pod->meta.deletion_time ||
+        !context.names.replicaOf(member) ||
+        !kubeapi::matches(statefulset->selector, pod->meta.labels))
+      continue;
+    releases = true;
+    // With these labels, the pod would count as an orphan of the group, and be stopped.
+    const nlohmann::json patch = {
+        {"metadata",
+         {{"ownerReferences", nullptr},
+          {"labels", {{kGroupLabel, nullptr}, {kGroupUidLabel, nullptr}}}}}};
+    const Answer released =
+        context.writes.giveAway(Resource::kPods, member, preconditionsOf(pod->meta), patch.dump());
+    if (released.ok()) {
+      context.normalEvent("SuccessfulRelease", "Releasing", member,
+                          fmt::format("released pod {} to StatefulSet {}", member, name));
+    } else {
+      result.fail(released, "releasing pod " + member);
+    }
+  }
+  return releases ? std::optional(result.requeueSoon()) : std::nullopt;
 }
 
 }  // namespace stowage::statefulgroup

@@ -47,6 +47,27 @@ class ClaimRightsIt : public VolumeWorld {
     spec["persistentVolumeClaimRetentionPolicy"] = {{"whenDeleted", "Delete"}};
     return spec;
   }
+  // Also has the labels and mounts of the StatefulSet's template.
+  static Json withItsTemplate(const char* claim_template = "data") {
+    Json spec = likeTheStatefulSet();
+    spec["volumeClaimTemplates"][0]["name"] = claim_template;
+    spec["template"]["metadata"]["labels"]["app"] = "db";
+    spec["template"]["spec"]["containers"][0] = {
+        {"name", "main"},
+        {"image", "example.test/db:1"},
+        {"volumeMounts", Json::array({{{"name", claim_template}, {"mountPath", "/data"}}})}};
+    return spec;
+  }
+  // Counts the pods that are ready, not being deleted, and controlled by an object of this kind.
+  int servingFor(const std::string& kind) {
+    int count = 0;
+    for (const Json& pod : listObjects(cluster_, {"pods", "-n", ns_})) {
+      const bool is_ready = pod.value("/status/containerStatuses/0/ready"_json_pointer, false);
+      const bool is_owned = pod.value("/metadata/ownerReferences/0/kind"_json_pointer, "") == kind;
+      count += is_ready && is_owned && !pod["metadata"].contains("deletionTimestamp") ? 1 : 0;
+    }
+    return count;
+  }
   std::vector<Json> claimsOfTheNamespace() { return listObjects(cluster_, {"pvc", "-n", ns_}); }
 };
 
@@ -54,7 +75,7 @@ TEST_F(ClaimRightsIt, AGroupTakesNoClaimsFromARunningStatefulSet) {
   makeVolumes(3);
   createStatefulSet(3);
   ASSERT_TRUE(waitFor([&] { return claimsOfTheNamespace().size() == 3; }, kPatience));
-  createGroup("db", likeTheStatefulSet());
+  createGroup("db", withItsTemplate());
   awaitEvent("NameConflict", "pod db-0 already exists and belongs to StatefulSet/db");
   // A StatefulSet that is scaled to zero keeps its claims, because it would use them again.
   ASSERT_EQ(cluster_.kubectl({"scale", "sts", "db", "-n", ns_, "--replicas=0"}).exit_code, 0);
@@ -76,6 +97,35 @@ TEST_F(ClaimRightsIt, AGroupTakesNoClaimsFromARunningStatefulSet) {
   const std::string group = getGroup("db")["metadata"]["uid"];
   for (const Json& claim : claimsOfTheNamespace())
     EXPECT_EQ(claim["metadata"]["ownerReferences"][0]["uid"], group) << claim;
+}
+
+TEST_F(ClaimRightsIt, AMigrationKeepsTheMountsAndItsRollbackKeepsPodsAndClaims) {
+  makeVolumes(3);
+  createStatefulSet(3);
+  ASSERT_TRUE(waitFor([&] { return servingFor("StatefulSet") == 3; }, kPatience));
+  deleteObject({"sts", "db", "--cascade=orphan"});
+  createGroup("db", withItsTemplate("store"));
+  await("db", "TemplateValid", "False/Rejected");
+  awaitEvent("TemplateRejected", "would not mount its claim data-db-0");
+  EXPECT_THAT(claimsOfTheNamespace(), SizeIs(3));
+  deleteObject({"sfg", "db"});
+  EXPECT_EQ(servingFor(""), 3);
+
+  createGroup("db", withItsTemplate());
+  awaitRest("db");
+  changeGroup("db", imagePatch("example.test/db:2"));
+  await("db", "TemplateValid", "False/Rejected");
+
+  const std::size_t mark = auditMark(cluster_);
+  createStatefulSet(3);
+  deleteObject({"sfg", "db"});
+  EXPECT_TRUE(waitFor([&] { return servingFor("StatefulSet") == 3; }, kPatience));
+  EXPECT_THAT(removals(mark), ::testing::IsEmpty());
+  ASSERT_THAT(claimsOfTheNamespace(), SizeIs(3));
+  for (const Json& claim : claimsOfTheNamespace()) {
+    EXPECT_FALSE(claim["metadata"].contains("deletionTimestamp")) << claim;
+    EXPECT_FALSE(claim["metadata"].contains("ownerReferences")) << claim;
+  }
 }
 
 // The group is deleted with `kubectl delete --cascade=orphan` and then created again.

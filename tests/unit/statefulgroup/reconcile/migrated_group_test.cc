@@ -10,10 +10,12 @@ namespace {
 
 using statefulgroup::HookAnswer;
 using statefulgroup::HookRequest;
+using statefulgroup::Resource;
 using ::testing::Contains;
 using ::testing::Each;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
+using ::testing::IsEmpty;
 using ::testing::SizeIs;
 
 // Each bit of the parameter enables one hook in addition to `role`.
@@ -71,6 +73,61 @@ TEST_F(MigratedGroup, AStatefulSetThatComesBackIsReported) {
   asAnotherClient([&] { statefulsets.remove("db", SimulatedStatefulSets::Cascade::kOrphan); });
   settle();
   EXPECT_EQ(condition("Degraded"), "False/AsWanted");
+}
+
+// The group of a migration is deleted after its StatefulSet has come back, as in `helm rollback`.
+class RolledBackGroup : public GroupTest {
+ protected:
+  void rollBack(Json more, const char* selected = "db") {
+    more["naming"] = "StatefulSet";
+    more["template"]["metadata"]["labels"]["app"] = "db";
+    put(1, 3, withClaims(std::move(more)));
+    statefulsets_.put("db", 3);
+    Json patch;
+    patch["spec"]["selector"]["matchLabels"]["app"] = selected;
+    asAnotherClient(
+        [&] { cluster.patch({Resource::kStatefulSets, "ns", "db"}, "", patch.dump()); });
+    cluster.deleteGroup("db");
+  }
+  void expectRelease() {
+    settle();
+    statefulsets_.reconcile();
+    EXPECT_EQ(cluster.find(Resource::kGroups, "db"), nullptr);
+    EXPECT_THAT(takeRemovals(), IsEmpty());
+    ASSERT_THAT(pods(), SizeIs(3));
+    for (const std::string& pod : pods()) {
+      EXPECT_TRUE(cluster.serves(pod)) << pod;
+      EXPECT_EQ(textAt(*cluster.find(Resource::kPods, pod), "/metadata/ownerReferences/0/kind"),
+                "StatefulSet");
+    }
+  }
+
+  SimulatedStatefulSets statefulsets_{cluster};
+};
+
+TEST_F(RolledBackGroup, ReleasesItsPodsAndTheirClaims) {
+  rollBack({{"persistentVolumeClaimRetentionPolicy", {{"whenDeleted", "Delete"}}}});
+  expectRelease();
+  EXPECT_THAT(claims(), SizeIs(3));
+}
+
+TEST_F(RolledBackGroup, ReleasesItsPodsWithAnyTerminationOrder) {
+  rollBack({{"terminationOrder", "Unordered"}});
+  expectRelease();
+}
+
+TEST_F(RolledBackGroup, StopsNoPodWhileTheStatefulSetCannotBeRead) {
+  rollBack(Json::object());
+  cluster.no_reads[Resource::kStatefulSets] = failedWith(base::Code::kUnavailable, "timeout");
+  pass();
+  cluster.no_reads.clear();
+  expectRelease();
+}
+
+TEST_F(RolledBackGroup, StopsThePodsThatTheStatefulSetWouldNotAdopt) {
+  rollBack(Json::object(), "other");
+  settle();
+  EXPECT_THAT(pods(), IsEmpty());
 }
 
 }  // namespace
