@@ -40,6 +40,7 @@ struct HookCall {
   std::optional<base::WallTime> since = {};            // When the timeout began.
   std::optional<base::WallTime> failing_since = {};    // No 202 has come since then.
   std::optional<base::WallTime> refused_since = {};    // The first 409.
+  std::optional<base::WallTime> runs_until = {};       // The hook may be running until then.
   std::string last_answer = {};
   bool is_start_reported = false;
   Timeout timeout = Timeout::kNotReported;

@@ -116,6 +116,8 @@ struct MemberAgent {
   bool keeps_label = false;
   std::optional<SwitchoverRecord> switchover;
   std::optional<HookCall> last_hook;  // as recorded on the pod
+  // A `leave` about this member may be running until then, in its own agent or in a peer's.
+  std::optional<WallTime> leave_runs_until;
   // The member leads, and its agent cannot switch over until removeShard has ended.
   bool cannot_hand_over = false;
   Join join = Join::kPending;

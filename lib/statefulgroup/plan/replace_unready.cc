@@ -9,6 +9,7 @@
 #include "statefulgroup/plan/plan_draft.h"
 #include "statefulgroup/plan/recreate_revision.h"
 #include "statefulgroup/plan/recreation.h"
+#include "statefulgroup/plan/scale_in.h"
 #include "statefulgroup/quorum.h"
 
 namespace stowage::statefulgroup {
@@ -121,6 +122,8 @@ Outcome replaceUnreadyPods(PlanDraft& draft) {
   for (const Member* one : inUpdateOrder(draft.shard, draft.spec)) {
     const Member& member = *one;
     if (member.phase != MemberPhase::kStarting || !member.wanted) continue;
+    // A member that is wanted again may be unready because it is still handing its data over.
+    if (awaitsLeave(draft, member)) continue;
     const bool outdated =
         member.outdated() && draft.spec.update_strategy.type != UpdateType::kOnDelete;
     const bool asked = member.replacement_asked;

@@ -92,6 +92,12 @@ std::optional<WallTime> leavesSince(const Member& member, const kubeapi::group::
   return std::nullopt;
 }
 
+bool awaitsLeave(PlanDraft& draft, const Member& member) {
+  const auto& until = member.agent.leave_runs_until;
+  if (until) draft.requeueAfter(*until - draft.context.now);
+  return until.has_value();
+}
+
 Outcome scaleIn(PlanDraft& draft) {
   const Member* member = nextToLeave(draft);
   if (member == nullptr || isLastSpare(draft, *member)) return Outcome::kNothing;

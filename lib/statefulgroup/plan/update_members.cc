@@ -86,6 +86,7 @@ bool isRecreationBlocked(PlanDraft& draft, const Member& member) {
 // The removal of a member can hang because of broken agents that the new template fixes. The update
 // can also wait for that removal. So after membership.timeoutSeconds the operator alternates
 // between them. Each turn is twice as long as the last one, up to eight times that timeout.
+// A `leave` that is running always ends first (updateMembers()).
 bool isTurnOfUpdate(PlanDraft& draft, const Member& member) {
   constexpr std::int64_t kMaxTurnLength = 8;
   const auto since = leavesSince(member, draft.spec);
@@ -174,6 +175,9 @@ Outcome replaceRequestedPods(PlanDraft& draft) {
 
 Outcome updateMembers(PlanDraft& draft) {
   if (draft.spec.update_strategy.type == UpdateType::kOnDelete) return Outcome::kNothing;
+  // The other members may be receiving the data of one that leaves.
+  if (draft.any([&](const Member& member) { return awaitsLeave(draft, member); }))
+    return Outcome::kNothing;
   for (const Member* one : inUpdateOrder(draft.shard, draft.spec)) {
     const Member& member = *one;
     if (!member.wanted || hasBegunToLeave(member, draft.spec)) continue;

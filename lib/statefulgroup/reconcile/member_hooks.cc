@@ -6,6 +6,7 @@
 
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/roles.h"
+#include "statefulgroup/plan/running_leave.h"
 #include "statefulgroup/reconcile/live_objects.h"
 
 namespace stowage::statefulgroup {
@@ -68,7 +69,10 @@ void MemberHooks::poll(const Member& other) {
 HookAnswer MemberHooks::call(const NextCall& next, const HookGoal& goal) {
   const bool leaving = next.call.verb == HookVerb::kPreDisruption && goal.is_permanent;
   HookAnswer answer = calls_.ask({next.call, *next.agent, goal.pod, leaving});
-  calls_.of(*next.agent).track(next.call).advance(answer.kind, context_.now);
+  HookCall& known = calls_.of(*next.agent).track(next.call);
+  known.advance(answer.kind, context_.now);
+  if (known.verb == HookVerb::kJoin || known.verb == HookVerb::kLeave)
+    timeRun(known, answer, *next.agent, context_.group.spec, context_.now);
   return answer;
 }
 
@@ -125,9 +129,16 @@ std::optional<ActionResult> MemberHooks::retry(const HookGoal& goal) {
   const kubeapi::group::Spec& spec = context_.group.spec;
   const bool is_gate =
       last.call.verb == HookVerb::kPreDisruption || last.call.verb == HookVerb::kPostRestart;
+  HookCall& call = calls_.of(goal.member).track(last.call);
+  std::chrono::seconds timeout(is_gate ? spec.health_gates.timeout_seconds
+                                       : spec.membership.timeout_seconds);
+  const HookCall* sent = context_.memory.hooks.find(last.agent->replica, call.verb, call.id);
+  // A command that has not failed yet has its own timeout, which may be much longer.
+  if (sent != nullptr && sent->runs_until > context_.now && !call.refused_since)
+    timeout = std::chrono::ceil<std::chrono::seconds>(
+        membershipHookLimit(*last.agent->pod, last.call.verb, spec));
   ActionResult result = calls_.applyTimeout(
-      calls_.of(goal.member).track(last.call), last.answer,
-      is_gate ? spec.health_gates.timeout_seconds : spec.membership.timeout_seconds,
+      call, last.answer, static_cast<std::int32_t>(timeout.count()),
       is_gate ? spec.health_gates.failure_policy : kubeapi::group::HookFailure::kBlock);
   if (!result.done() || goal.kind != HookGoal::Kind::kDisrupt) return result;
   last.answer = {};  // With failurePolicy Proceed, the health gate now counts as passed.

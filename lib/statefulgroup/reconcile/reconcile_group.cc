@@ -5,6 +5,7 @@
 #include <string>
 
 #include "statefulgroup/plan/roles.h"
+#include "statefulgroup/plan/running_leave.h"
 #include "statefulgroup/reconcile/agent_annotations.h"
 #include "statefulgroup/reconcile/claim_ownership.h"
 #include "statefulgroup/reconcile/finalizer.h"
@@ -36,6 +37,7 @@ ObservedGroup viewGroup(const GroupContext& context, const RevisionControl& revi
   if (frozen) revisions.freezeMembers(group);
   group.frozen_because = frozen ? revisions.frozenBecause() : updates.failure();
   if (!updates.failure().empty()) result.fail(updates.failure());
+  findRunningLeaves(group.shards, context.observed, context.memory.hooks, context.now);
   findBudgetDrift(context, group);
   return group;
 }
@@ -90,6 +92,7 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
   const GroupMode mode = modeOf(context.group);
   ResultBuilder result(stop);
   if (mode == GroupMode::kStopping) {
+    if (auto end = releaseToStatefulSet(context, result)) return *end;
     const bool claims_synced = ClaimOwnership(context, result).sync();
     // After an orphaning deletion, no operator would restore the selector of a pinned Service.
     const auto shards = viewShards(context.observed, context.names, {}, context.now);

@@ -30,9 +30,9 @@ constexpr std::array<seconds, 5> kPauses = {seconds(5), seconds(30), seconds(60)
                                             kAllTimeouts};
 constexpr int kMaxStepsOfRun = 300;
 
-constexpr std::array<const char*, 14> kFaultNames = {
+constexpr std::array<const char*, 15> kFaultNames = {
     "revert",          "restart",          "crash",         "lost answer",  "fast hook",
-    "lost pod",        "slow hooks",       "failing hooks", "lost answers", "refused record",
+    "lost pod",        "slow hooks", "long leave",       "failing hooks", "lost answers", "refused record",
     "refused patches", "unreachable node", "drain",         "unready pod"};
 
 std::string refuseRecord(const Json& pod) {
@@ -61,6 +61,7 @@ HookExplorer::HookExplorer(const Story& story, std::vector<HookFault> faults,
   runFor(5);
   agents.started.clear();
   before_ = spec;
+  before_.merge_patch(story.with_revert);
   spec.merge_patch(story.edit);
   edited_ = spec;
   apply();
@@ -75,6 +76,11 @@ HookExplorer::HookExplorer(const Story& story, std::vector<HookFault> faults,
 
 // Checks I8 and I14 against the simulated application, which InvariantChecker does not know.
 void HookExplorer::checkRemoval(const std::string& pod) {
+  agents.update();
+  // An agent that stays silent cannot be told from one that has stopped.
+  if (const std::string agent = agents.agentOfRunningLeave(pod);
+      !agent.empty() && !lasts(HookFault::kLostAnswers) && (agent == pod || cluster.serves(pod)))
+    fail(pod + " is removed while a leave is running in " + agent);
   const Json& wanted = course_.is_reverted ? before_ : edited_;
   const std::string shard = pod.substr(0, pod.rfind('-') + 1);
   if (!cluster.serves(pod) || std::stoi(shard.substr(3)) >= wanted["shards"].get<int>()) return;
@@ -137,6 +143,11 @@ void HookExplorer::applyLastingFaults() {
   for (const std::string& pod : pods()) cluster.mark(pod, kCutOff, unready.contains(pod));
   for (const Fault& fault : course_.lasting) {
     if (fault.kind == HookFault::kUnreadyPod) unready.insert(fault.pod);
+  }
+  for (const std::string& pod : pods()) {
+    if (!lasts(HookFault::kLongLeave) || agents.agentOfRunningLeave(pod) != pod) continue;
+    agents.hooks_hang = true;
+    unready.insert(pod);
   }
 }
 

@@ -7,6 +7,7 @@
 //
 // It checks that:
 // - no write and no start of a hook breaks an invariant;
+// - no pod is removed while it runs a `leave`, or may be receiving the data of one;
 // - if a lasting fault keeps the group from its spec, the status shows one of the expected waits;
 // - once the faults have ended, the group reaches its spec, and the application agrees with it.
 //
@@ -35,6 +36,7 @@ enum class HookFault : std::uint8_t {
   kLostPod,
   // The remaining faults last.
   kSlowHooks,
+  kLongLeave,  // A `leave` does not end, and its member is unready meanwhile.
   kFailingHooks,
   kLostAnswers,
   kRefusedRecord,   // A policy refuses pods with the annotation stowage.dev/last-hook.
@@ -50,6 +52,7 @@ class HookExplorer : private GroupWithAgents {
     Json before;  // These are merge patches for the spec of GroupWithAgents.
     Json edit;
     bool of_version_0_4 = false;
+    Json with_revert = Json::object();  // A change that the user makes when reverting the edit.
   };
   // While `fault` lasts, the group may wait with `text` in its status.
   struct Wait {

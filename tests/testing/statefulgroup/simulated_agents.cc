@@ -189,6 +189,17 @@ std::string SimulatedAgents::differenceFromPods() const {
   return {};
 }
 
+std::string SimulatedAgents::agentOfRunningLeave(const std::string& pod) const {
+  for (const auto& [name, agent] : agents_) {
+    const auto run = agent.running.find(Verb::kChange);
+    if (run != agent.running.end() && run->second.verb == HookVerb::kLeave &&
+        shardIndexOf(name) == shardIndexOf(pod) &&
+        agent.lanes.runIn(Verb::kChange).last_failure.empty())
+      return name;
+  }
+  return {};
+}
+
 std::string SimulatedAgents::describe() const {
   std::string all =
       fmt::format("{} {} {} {}", members, leaving, emptied_shards, joined_since_removal_);

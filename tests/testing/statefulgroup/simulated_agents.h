@@ -38,6 +38,8 @@ class SimulatedAgents {
   // Describes the first mismatch between the group's pods and the application's members and shards.
   // Returns "" if there is none.
   [[nodiscard]] std::string differenceFromPods() const;
+  // Returns the pod whose agent is running a `leave` in the shard of `pod`, or "".
+  [[nodiscard]] std::string agentOfRunningLeave(const std::string& pod) const;
   // Describes all that decides what the agents do next, except for times.
   [[nodiscard]] std::string describe() const;
 

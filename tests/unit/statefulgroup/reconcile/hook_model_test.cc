@@ -25,7 +25,9 @@ class HookModel : public ::testing::Test {
             {kLostAnswers, "(timed out)"},
             {kLostAnswers, "ShardRemovalBlocked"},
             {kSlowHooks, "(timed out)"},
+            {kSlowHooks, "the hook is running"},
             {kSlowHooks, "removeShard of"},
+            {kLongLeave, "the hook is running"},
             {kUnreachableNode, "(timed out)"},
             {kUnreachableNode, "does not answer"},
             {kUnreachableNode, "is not ready"},
@@ -45,7 +47,7 @@ class HookModel : public ::testing::Test {
       depth = std::atoi(all);
       faults = {kRevert,         kRestart,         kCrash,        kLostAnswer,  kFastHook,
                 kLostPod,        kSlowHooks,       kFailingHooks, kLostAnswers, kRefusedRecord,
-                kRefusedPatches, kUnreachableNode, kDrain,        kUnreadyPod};
+                kRefusedPatches, kUnreachableNode, kDrain,        kUnreadyPod, kLongLeave};
     }
     HookExplorer explorer(story, std::move(faults), waits());
     EXPECT_EQ(explorer.explore(depth), "");
@@ -62,6 +64,8 @@ class HookModel : public ::testing::Test {
   const Json two_by_two_ = Json::object();
   const Json one_shard_ = {{"shards", 1}};
   const Json one_replica_ = {{"replicas", 1}};
+  const Json three_without_gate_ = {
+      {"shards", 1}, {"replicas", 3}, {"agent", {{"preDisruption", nullptr}}}};
 };
 
 TEST_F(HookModel, AShardIsRemoved) {
@@ -80,6 +84,18 @@ TEST_F(HookModel, MembersLeave) {
 
 TEST_F(HookModel, ALeaveEndsAlthoughItsMemberBecomesUnreadyOrTheOperatorRestarts) {
   explore({one_shard_, one_replica_}, {kRestart, kUnreadyPod, kSlowHooks}, 2, 500);
+}
+
+// Without a health gate, nothing but the operator keeps an update from starting during the `leave`.
+TEST_F(HookModel, AnUpdateWaitsForASlowLeave) {
+  Json edit = withImage("example.test/db:2");
+  edit["replicas"] = 2;
+  explore({three_without_gate_, edit}, {kSlowHooks, kRestart}, 2, 120);
+}
+
+TEST_F(HookModel, ALeaveEndsAlthoughItIsRevertedTogetherWithAnUpdate) {
+  explore({three_without_gate_, {{"replicas", 2}}, false, withImage("example.test/db:2")},
+          {kLongLeave, kRevert}, 2, 420);
 }
 
 // Without a health gate, `leave` can follow a revert while `join` is still running.

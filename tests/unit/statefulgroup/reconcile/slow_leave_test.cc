@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "testing/statefulgroup/agent_facts.h"
+#include "testing/statefulgroup/agents_fixture.h"
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"
 
 namespace stowage::testing {
@@ -31,8 +32,9 @@ class SlowLeave : public MemberHooksTest {
     };
     scale(3);
   }
-  void scale(int replicas) {
-    put(1, replicas, hook(members({{"consensus", {{"type", "None"}}}}), "healthGates", "HTTP"));
+  void scale(int replicas, Json more = Json::object()) {
+    more["consensus"]["type"] = "None";
+    put(1, replicas, hook(members(std::move(more)), "healthGates", "HTTP"));
   }
   void answerAfter(int seconds, HookAnswer::Kind answer) {
     own_answer_ = answer;
@@ -102,6 +104,70 @@ TEST_F(SlowLeave, GoesToAPeerIfTheAgentOfAnUnreadyMemberStaysSilent) {
   EXPECT_THAT(pods(), SizeIs(4));
   answerAfter(1, HookAnswer::Kind::kFailed);
   EXPECT_THAT(pods(), SizeIs(3));
+}
+
+TEST_F(SlowLeave, IsNotCutShortByAnUpdateOrATimeoutAfterARevert) {
+  becomeUnready();
+  Json more = withImage("example.test/db:2");
+  more["recovery"]["memberReadyTimeoutSeconds"] = 20;
+  scale(4, more);
+  for (int minute = 0; minute < 20; ++minute) {
+    if (minute == 10) restart();
+    answerAfter(60, HookAnswer::Kind::kWorking);
+  }
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  EXPECT_THAT(leave_agents_, ElementsAre("db-0-3"));
+  answerAfter(5, HookAnswer::Kind::kRefused);
+  answerAfter(5, HookAnswer::Kind::kRefused);
+  EXPECT_THAT(takeRemovals(), Contains("db-0-3"));
+}
+
+// Three members with stowage-agent are scaled to two and get a new image. `leave` takes 20 minutes.
+class LongLeave : public ::testing::Test, protected GroupWithAgents {
+ protected:
+  LongLeave() {
+    spec.merge_patch({{"shards", 1}, {"replicas", 3}});
+    apply();
+    runFor(15);
+    agents.outcome = [this](const HookRequest& request) {
+      return request.verb == HookVerb::kLeave
+                 ? SimulatedAgents::Outcome{std::chrono::minutes(20), succeeds_}
+                 : SimulatedAgents::Outcome{};
+    };
+    spec.merge_patch(withImage("example.test/db:2"));
+    spec["replicas"] = 2;
+    apply();
+  }
+
+  bool succeeds_ = true;
+};
+
+TEST_F(LongLeave, EndsBeforeTheOtherMembersAreUpdatedAndIsNotCalledTimedOut) {
+  runFor(1190);
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  EXPECT_EQ(reason(), "leave of db-0-2: the hook is running");
+  EXPECT_THAT(events.lines, Not(Contains(HasSubstr("MembershipFailed"))));
+  runFor(60);
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
+}
+
+TEST_F(LongLeave, OfAPeerEndsBeforeTheOtherMembersAreUpdated) {
+  runFor(10);
+  asAnotherClient([&] { cluster.remove({statefulgroup::Resource::kPods, "ns", "db-0-2"}, {}); });
+  runFor(600);
+  restart();
+  runFor(580);
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  runFor(120);
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1", "db-0-0"));
+}
+
+TEST_F(LongLeave, GivesTheUpdateATurnOnceItHasFailed) {
+  succeeds_ = false;
+  runFor(1190);
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  runFor(120);
+  EXPECT_THAT(takeRemovals(), Contains("db-0-1"));
 }
 
 }  // namespace
