@@ -78,9 +78,11 @@ bool policyAllows(const Observed& observed, const Member& member, const InPlaceC
   if (const auto& stored = spec.update_strategy.rolling_update)
     return stored->pod_update_policy != kubeapi::group::PodUpdatePolicy::kRecreate;
   // Without a stored policy, a rollout ends as it began. A voter that can never be spared would
-  // wait forever for a new pod.
+  // wait forever for a new pod. It still does for an annotation, which is how charts and tools ask
+  // for a restart: a patch would report success while the old configuration keeps running.
   return beganInPlace(observed, member.revisions.target.view()) ||
-         (member.voter && sparesNoVoter(spec) && !change.restarts_containers);
+         (member.voter && sparesNoVoter(spec) && !change.restarts_containers &&
+          !change.users_annotations);
 }
 
 }  // namespace

@@ -100,8 +100,10 @@ class Comparison {
       change_.metadata |= key != kRevisionLabel;
       const bool of_user = key != kRevisionLabel && !key.starts_with(kReservedPrefix);
       change_.users_metadata |= of_user;
-      if (of_user && std::string_view(kind) == "annotations" && isChecksum(key, textOf(after, key)))
-        change_.checksum = key;
+      if (of_user && std::string_view(kind) == "annotations") {
+        change_.users_annotations = true;
+        if (isChecksum(key, textOf(after, key))) change_.checksum = key;
+      }
       checkVariables("fieldRef", "fieldPath", fmt::format("metadata.{}['{}']", kind, key));
     }
   }

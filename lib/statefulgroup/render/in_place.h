@@ -22,6 +22,7 @@ struct InPlaceChange {
   // If none of these is set, the pods only differ in the revision's name.
   bool metadata = false;        // labels and annotations beside that name
   bool users_metadata = false;  // some of them are not the operator's own
+  bool users_annotations = false;
   bool images = false;
   bool tolerations = false;
   bool resources = false;  // through pods/resize, which a node may defer or refuse

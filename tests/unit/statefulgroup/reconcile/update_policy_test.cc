@@ -128,7 +128,8 @@ TEST_F(UpdatePolicy, ARevisionThatWaitedWithOnDeleteIsRolledOutWithNewPods) {
 
 TEST_F(UpdatePolicy, ABlockedSingleVoterGetsTheChangesThatNeedNoRestart) {
   change("/replicas", 1);
-  for (const auto& [path, value] : {std::pair(kLabel, "gold"), {kCpu, "2"}, {kChecksum, "1"}}) {
+  for (const auto& [path, value] :
+       {std::pair(kLabel, "gold"), {kCpu, "2"}, {kMemoryLimit, "2Gi"}}) {
     change(path, value);
     EXPECT_EQ(condition("Ready"), "True/AllReady") << path;
   }
@@ -143,6 +144,20 @@ TEST_F(UpdatePolicy, ABlockedSingleVoterGetsTheChangesThatNeedNoRestart) {
   change(kLabel, "silver");
   EXPECT_THAT(takeRemovals(), SizeIs(2));
   EXPECT_THAT(takeChanges(), IsEmpty());
+}
+
+TEST_F(UpdatePolicy, ABlockedSingleVoterWaitsForANewPodIfAnAnnotationChanges) {
+  change("/replicas", 1);
+  const Json before = spec;
+  for (const char* path : {kChecksum, "/template/metadata/annotations/rollme"}) {
+    spec = before;
+    change(path, "1");
+    EXPECT_EQ(condition("Progressing"), "False/WaitingForBudget") << path;
+    EXPECT_EQ(status()["updatedReplicas"], 0) << path;
+  }
+  change(kPolicy, "InPlaceIfPossible");
+  EXPECT_EQ(condition("Ready"), "True/AllReady");
+  EXPECT_THAT(takeRemovals(), IsEmpty());
 }
 
 TEST_F(UpdatePolicy, LearnersGetNewPodsBesideABlockedSingleVoter) {
