@@ -155,4 +155,13 @@ const Member* candidateFor(const ShardView& shard, Replica replica) {
   return !peers.empty() && isAbleToLead(*peers.front()) ? peers.front() : nullptr;
 }
 
+bool needsCandidate(const ShardView& shard, const Member& leader) {
+  const auto goes_soon = [](const Member* member) {
+    return member->voter && member->available() && (member->node.isDraining() || !member->wanted);
+  };
+  const Member* candidate = candidateFor(shard, leader.replica);
+  return !isTerminating(leader) && candidate != nullptr && !goes_soon(candidate) &&
+         std::ranges::any_of(peersOf(shard, leader.replica), goes_soon);
+}
+
 }  // namespace stowage::statefulgroup

@@ -46,5 +46,8 @@ void countLeadersOnNodes(std::vector<ShardView>& shards, const kubeapi::group::S
 std::vector<const Member*> peersOf(const ShardView& shard, Replica replica);
 // Returns the first of peersOf() if it can lead, and nullptr otherwise.
 const Member* candidateFor(const ShardView& shard, Replica replica);
+// Returns whether the database must not choose the successor itself, because it could choose one
+// that is about to be evicted or removed. A terminating leader has no time to be particular.
+bool needsCandidate(const ShardView& shard, const Member& leader);
 
 }  // namespace stowage::statefulgroup

@@ -24,6 +24,7 @@ struct SyncRecord {
   std::optional<base::WallTime> asked_since = {};    // the agent works on the question
   bool slowly_confirmed = false;                     // the last 200 came after a 202
   std::optional<base::WallTime> problem_since = {};  // every 200 since then has named a problem
+  bool during_drain = false;                         // a member of its shard was being drained
 };
 
 // What dry runs have shown about a change in place from one revision to another.

@@ -31,6 +31,11 @@ std::string withTime(const std::string& id, WallTime now) {
   return fmt::format("{}/{}", id, since.count());
 }
 
+std::string handOverId(const Member& member, WallTime now) {
+  return withTime(
+      fmt::format("{}/Handover/{}", member.pod->meta.uid.view(), member.agent.role.term), now);
+}
+
 bool isWithinTimeout(const SwitchoverRecord& record, const GroupContext& context) {
   return record.start >
          context.now - std::chrono::seconds(context.group.spec.switchover.timeout_seconds);
@@ -48,11 +53,14 @@ HookCall& Switchovers::callOf(const Member& member, const std::string& id) {
   return calls_.of(member).track({HookVerb::kSwitchover, member.pod->meta.name.str(), id});
 }
 
-ActionResult Switchovers::recordSwitchover(const Member& member, std::string id,
+ActionResult Switchovers::recordSwitchover(const Member& member, const std::string& id,
                                            std::optional<std::string> requested) {
-  SwitchoverRecord record{
-      std::move(id), member.agent.role.role, member.agent.role.term, context_.now,
-      false,         std::move(requested)};
+  // Hooks that normally let the database choose can tell from the id that the candidate matters.
+  const bool names_candidate = (requested && !requested->empty()) ||
+                               needsCandidate(*calls_.find(member.replica).shard, member);
+  const char* mark = names_candidate ? "/SwitchoverTo/" : "";
+  SwitchoverRecord record{id + mark, member.agent.role.role, member.agent.role.term, context_.now,
+                          false,     std::move(requested)};
   nlohmann::json patch;
   nlohmann::json& annotations = patch["metadata"]["annotations"];
   annotations[std::string(kSwitchoverAnnotation)] = encodeSwitchover(record);
@@ -68,7 +76,7 @@ ActionResult Switchovers::recordSwitchover(const Member& member, std::string id,
   if (!written.ok() && (record.requested || !isRefused(written))) return resultOf(written);
   if (!written.ok()) {
     // The next reconcile has to come to the same request without the record.
-    record.id = fmt::format("{}/Switchover/{}", member.pod->meta.uid.view(), record.term);
+    record.id = fmt::format("{}/Switchover/{}{}", member.pod->meta.uid.view(), record.term, mark);
     HookCall& call = callOf(member, record.id);
     record.start = call.since.emplace(call.since.value_or(context_.now));
   }
@@ -146,9 +154,7 @@ ActionResult Switchovers::handOver(Replica replica, const std::string& reason) {
   calls_.beginMember();
   const Member& member = *calls_.find(replica).member;
   if (const SwitchoverRecord* record = recordOf(member); record == nullptr || record->done) {
-    const std::string id =
-        fmt::format("{}/Handover/{}", member.pod->meta.uid.view(), member.agent.role.term);
-    ActionResult recorded = recordSwitchover(member, withTime(id, context_.now));
+    ActionResult recorded = recordSwitchover(member, handOverId(member, context_.now));
     if (!recorded.done()) return recorded;
   }
   const SwitchoverRecord& record = *recordOf(member);
@@ -174,11 +180,7 @@ ActionResult Switchovers::beginRequestedSwitchover(Replica replica, const std::s
   if (ActionResult others = sync_check_.confirmOthers(*member, *shard); !others.done())
     return others;
   const std::string successor = member->pod->meta.annotations.find(kSwitchoverToAnnotation)->str();
-  // Hooks that normally let the system choose can tell from the id that a user has chosen.
-  const std::string id =
-      fmt::format("{}/{}/{}", member->pod->meta.uid.view(),
-                  successor.empty() ? "Handover" : "SwitchoverTo", member->agent.role.term);
-  ActionResult recorded = recordSwitchover(*member, withTime(id, context_.now), successor);
+  ActionResult recorded = recordSwitchover(*member, handOverId(*member, context_.now), successor);
   return recorded.done() ? handOver(replica, reason) : recorded;
 }
 

@@ -37,7 +37,7 @@ class Switchovers {
  private:
   [[nodiscard]] const SwitchoverRecord* recordOf(const Member& member) const;
   // Writes the record to the pod, unless an admission policy rejects all changes of the pod.
-  ActionResult recordSwitchover(const Member& member, std::string id,
+  ActionResult recordSwitchover(const Member& member, const std::string& id,
                                 std::optional<std::string> requested = {});
   HookAnswer askToSwitchOver(const Member& member, HookCall& call, const std::string& reason);
   HookCall& callOf(const Member& member, const std::string& id);

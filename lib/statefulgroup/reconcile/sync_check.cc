@@ -14,6 +14,8 @@ namespace stowage::statefulgroup {
 namespace {
 
 constexpr base::Duration kSyncPeriod = std::chrono::seconds(20);
+// An eviction relies on the last check, so a shard that is being drained is checked more often.
+constexpr base::Duration kDrainPeriod = std::chrono::seconds(3);
 // A problem is shown once it has lasted this long, and is checked this often.
 constexpr base::Duration kProblemPeriod = std::chrono::seconds(10);
 // A 202 means that the check runs, or that the member catches up. No check takes this long.
@@ -42,7 +44,14 @@ bool isNewlyDeposed(const Member& member, const kubeapi::group::Spec& spec) {
 }
 
 base::Duration periodOf(const SyncRecord& record) {
+  if (record.during_drain) return kDrainPeriod;
   return record.problem_since ? kProblemPeriod : kSyncPeriod;
+}
+
+bool isBeingDrained(const ShardView& shard) {
+  return std::ranges::any_of(shard.members, [](const Member& member) {
+    return hasUndeletedPod(member) && member.node.isDraining();
+  });
 }
 
 }  // namespace
@@ -69,8 +78,14 @@ HookAnswer SyncCheck::askWhetherInSync(const Member& member) {
     answer.kind = HookAnswer::Kind::kRefused;
   }
   const bool slowly = record.asked_since && answer.kind == HookAnswer::Kind::kDone;
-  record = {context_.now, member.agent.role.role, member.agent.role.term, {},
-            slowly,       record.problem_since};
+  const bool during_drain = isBeingDrained(*calls_.find(member.replica).shard);
+  record = {context_.now,
+            member.agent.role.role,
+            member.agent.role.term,
+            {},
+            slowly,
+            record.problem_since,
+            during_drain};
   if (answer.kind == HookAnswer::Kind::kDone) recordProblem(member, answer.message);
   return answer;
 }
@@ -145,14 +160,15 @@ std::optional<base::Duration> SyncCheck::checkSync() {
     // Between two leaders no member is in sync.
     const bool elects = lacksLeader(shard, spec) ||
                         std::any_of(shard.members.begin(), shard.members.end(), switches);
+    const bool drained = isBeingDrained(shard);
     for (const Member& member : shard.members) {
       if (!elects && isNewlyDeposed(member, spec)) markAsBehind(member, deposedAnswer());
       if (!wasConfirmed(member, spec)) continue;
       const SyncRecord& record = present[member.pod->meta.uid] = syncRecordOf(member);
       const ObservedRole& role = member.agent.role;
       if (elects || member.agent.deposed || role.unreachable) continue;
-      const bool at_once =
-          record.asked_since || record.role != role.role || record.term != role.term;
+      const bool at_once = record.asked_since || record.role != role.role ||
+                           record.term != role.term || (drained && !record.during_drain);
       due.emplace_back(
           at_once ? context_.now : std::min(record.checked, context_.now) + periodOf(record),
           &member);

@@ -51,6 +51,24 @@ TEST_F(CatchingUp, DrainsAndTheReadyConditionWaitUntilTheMemberCatchesUp) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
+TEST_F(CatchingUp, ACordonChecksTheShardAtOnceAndThenEveryFewSeconds) {
+  put(1, 3, gates());
+  hooks.asked.clear();
+  view.nodes["node-of-db-0-1"].unschedulable = true;
+  const controlloop::ReconcileResult result = pass();
+  EXPECT_THAT(hooks.asked, ::testing::SizeIs(3));
+  EXPECT_EQ(result.requeue_after, std::chrono::seconds(3));
+  hooks.is_out_of_sync = [](const std::string& pod) { return pod == "db-0-2"; };
+  clock.advance(result.requeue_after);
+  settle();
+  EXPECT_FALSE(cluster.mayBeEvicted("db-0-1"));
+  hooks.is_out_of_sync = nullptr;
+  view.nodes.clear();
+  clock.advance(std::chrono::seconds(5));
+  settle();
+  EXPECT_GT(pass().requeue_after, std::chrono::seconds(10));
+}
+
 TEST_F(CatchingUp, ADrainIsRefusedWhileOneOfFiveMembersIsBehind) {
   put(1, 5, gates());
   drainAndReturnBehind("db-0-4");

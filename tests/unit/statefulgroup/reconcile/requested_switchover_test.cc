@@ -1,4 +1,5 @@
-// Tests switchovers that a user requests with an annotation on the leader's pod.
+// Tests switchovers that a user requests with an annotation on the leader's pod, and others in
+// which the candidate is binding.
 #include "unit/statefulgroup/reconcile/elections_fixture.h"
 
 namespace stowage::testing {
@@ -11,6 +12,7 @@ using ::testing::Contains;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
+using ::testing::Not;
 
 class RequestedSwitchover : public ElectedGroupTest {
  protected:
@@ -75,6 +77,39 @@ TEST_F(RequestedSwitchover, IsRefusedForAFollowerAndForACordonedSuccessor) {
   view.nodes["node-of-db-0-2"].unschedulable = true;
   request("db-0-0", "db-0-2");
   expectRefusal("the node of db-0-2 is cordoned");
+}
+
+TEST_F(RequestedSwitchover, ADrainLetsTheDatabaseChooseIfEverySuccessorWillDo) {
+  view.nodes["node-of-db-0-0"].unschedulable = true;
+  runFor(4);
+  EXPECT_THAT(ids_, ElementsAre(Not(HasSubstr("/SwitchoverTo/"))));
+}
+
+TEST_F(RequestedSwitchover, ADrainNamesTheCandidateIfAnotherSuccessorIsDrainedToo) {
+  view.nodes["node-of-db-0-0"].unschedulable = true;
+  view.nodes["node-of-db-0-1"].unschedulable = true;
+  runFor(4);
+  EXPECT_THAT(ids_, ElementsAre(HasSubstr("/SwitchoverTo/")));
+  EXPECT_THAT(candidates_, ElementsAre("db-0-2"));
+}
+
+TEST_F(RequestedSwitchover, AnUpdateNamesTheCandidateIfAnotherSuccessorIsDrained) {
+  view.nodes["node-of-db-0-1"].unschedulable = true;
+  Json more = withImage("example.test/db:2");
+  more["updateStrategy"]["rollingUpdate"]["order"] = "OrdinalDescending";
+  elect("db-0-2", 2);
+  cluster.putGroup("db", groupSpec(1, 3, withHooks(more)));
+  runFor(20);
+  EXPECT_THAT(ids_, ElementsAre(HasSubstr("/SwitchoverTo/")));
+  EXPECT_THAT(candidates_, ElementsAre("db-0-0"));
+}
+
+TEST_F(RequestedSwitchover, ATerminatingLeaderTakesAnySuccessor) {
+  view.nodes["node-of-db-0-1"].unschedulable = true;
+  hanging = {"db-0-0"};
+  cluster.drain("db-0-0");
+  runFor(4);
+  EXPECT_THAT(ids_, ElementsAre(Not(HasSubstr("/SwitchoverTo/"))));
 }
 
 }  // namespace
