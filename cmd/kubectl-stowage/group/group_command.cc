@@ -51,6 +51,10 @@ void GroupCommand::addFlags(CLI::App& app) {
   if (verb == Verb::kStatus)
     app.add_flag("-w,--watch", options_.watch, "show the status again after every change")
         ->check(program::trueOrFalse());
+  if (verb == Verb::kReplace)
+    app.add_flag("--delete-claims", options_.delete_claims,
+                 "also delete the member's claims, and with them its data")
+        ->check(program::trueOrFalse());
   if (verb == Verb::kSwitchover) {
     app.add_option_function<int>(
            "--shard", [this](const int& index) { options_.shard = index; },
@@ -164,8 +168,9 @@ std::unique_ptr<Command> resumeCommand() {
 std::unique_ptr<Command> replaceCommand() {
   return std::make_unique<GroupCommand>(
       Verb::kReplace,
-      CommandText{"replace", "replace the pod of one member; its claims stay",
-                  "  kubectl stowage replace db-0-2\n"
+      CommandText{"replace", "replace the pod of one member",
+                  "  kubectl stowage replace db-0-2                   # its claims stay\n"
+                  "  kubectl stowage replace db-0-2 --delete-claims   # it starts empty\n"
                   "Sets an annotation on this pod. The operator replaces it as in an update, and "
                   "respects the\n"
                   "shard's PodDisruptionBudget. Refused if the shard cannot spare the member."});

@@ -14,6 +14,7 @@ namespace {
 
 const k8sclient::ResourceType kGroups{"stowage.dev", "v1alpha1", "statefulgroups"};
 const k8sclient::ResourceType kPods{"", "v1", "pods"};
+const k8sclient::ResourceType kClaims{"", "v1", "persistentvolumeclaims"};
 const k8sclient::ResourceType kRevisions{"apps", "v1", "controllerrevisions"};
 const k8sclient::ResourceType kBudgets{"policy", "v1", "poddisruptionbudgets"};
 
@@ -40,6 +41,10 @@ base::Status list(k8sclient::ApiClient& api, const k8sclient::ResourceType& type
 
 std::string groupPath(const std::string& ns, const std::string& name) {
   return k8sclient::resourcePath(kGroups, ns, name);
+}
+
+std::string claimPath(const std::string& ns, const std::string& name) {
+  return k8sclient::resourcePath(kClaims, ns, name);
 }
 
 base::Status failed(const std::string& what, const k8sclient::ApiError& error) {
@@ -85,6 +90,12 @@ base::Result<ReadGroup> GroupReader::groupWithObjects(const std::string& name) {
   if (!status.ok()) return base::fail(status);
   statefulgroup::includeUnreleasedShards(read->observed);
   return read;
+}
+
+base::Status GroupReader::addClaims(statefulgroup::Observed& observed) {
+  const std::string selector =
+      fmt::format("{}={}", statefulgroup::kGroupUidLabel, observed.group->meta.uid.view());
+  return list(api_, kClaims, ns_, {{"labelSelector", selector}}, observed.claims);
 }
 
 base::Result<kubeapi::MemberPodPtr> GroupReader::pod(const std::string& name) {

@@ -15,6 +15,7 @@ struct ReadGroup {
 };
 
 std::string groupPath(const std::string& ns, const std::string& name);
+std::string claimPath(const std::string& ns, const std::string& name);
 
 class GroupReader {
  public:
@@ -24,6 +25,8 @@ class GroupReader {
   base::Result<ReadGroup> group(const std::string& name);
   // Also reads the group's pods and revisions, and the PodDisruptionBudgets of the namespace.
   base::Result<ReadGroup> groupWithObjects(const std::string& name);
+  // Adds the group's PersistentVolumeClaims.
+  base::Status addClaims(statefulgroup::Observed& observed);
   base::Result<kubeapi::MemberPodPtr> pod(const std::string& name);
 
  private:

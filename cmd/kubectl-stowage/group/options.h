@@ -23,6 +23,7 @@ struct Options {
   std::string name;  // The name of the group. For `replace`, it is the name of the pod.
   bool json = false;
   bool watch = false;
+  bool delete_claims = false;
   bool colours = false;  // Whether standard output shows colours. No flag sets this.
   std::optional<std::int64_t> to_revision;
   std::optional<int> shard;

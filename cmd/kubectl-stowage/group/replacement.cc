@@ -9,6 +9,7 @@
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/group_plan.h"
+#include "statefulgroup/plan/recreation.h"
 
 namespace stowage::kubectl {
 
@@ -62,10 +63,42 @@ std::string memberRefusal(const ShardView& shard, const Member& member,
   return why;
 }
 
+// Deleting a claim cannot be undone, so the other members must have the data even if this one is
+// unavailable. Another replacement does not show in their readiness until the operator begins it.
+std::string deletionRefusal(const ShardView& shard, const Member& member,
+                            const kubeapi::StatefulGroup& group) {
+  if (std::ranges::all_of(member.claims, statefulgroup::isLost)) return {};
+  int copies = 0;
+  for (const Member& other : shard.members) {
+    if (other.replica == member.replica) continue;
+    if (other.replacement_asked ||
+        std::ranges::any_of(other.claims, &statefulgroup::ObservedClaim::terminating))
+      return fmt::format("{} is being replaced; wait until it has all data again",
+                         statefulgroup::Names(group).pod(other.replica));
+    copies += other.wanted && other.voter && other.inSync() ? 1 : 0;
+  }
+  const int needed = std::max(statefulgroup::minAvailableVoters(shard, group.spec), 1);
+  if (copies >= needed) return {};
+  return fmt::format(
+      "shard {} may need its data: {} other voters must be available and in sync, and {} are. To "
+      "give up the data anyway, delete the claims yourself, and leave out --delete-claims",
+      shard.index, needed, copies);
+}
+
+// A claim that the pod does not have would be deleted at once, and may hold other data.
+std::vector<kubeapi::PersistentVolumeClaimPtr> claimsInUse(const Member& member) {
+  std::vector<kubeapi::PersistentVolumeClaimPtr> claims;
+  for (const statefulgroup::ObservedClaim& own : member.claims) {
+    const auto is_own = [&](const auto& volume) { return volume.claim.view() == own.name; };
+    if (own.claim && std::ranges::any_of(member.pod->claims, is_own)) claims.push_back(own.claim);
+  }
+  return claims;
+}
+
 }  // namespace
 
 Replacement judgeReplacement(const statefulgroup::Observed& observed, const kubeapi::MemberPod& pod,
-                             base::WallTime now) {
+                             base::WallTime now, bool deletes_claims) {
   const kubeapi::StatefulGroup& group = *observed.group;
   Replacement result;
   result.refusal = modeRefusal(group);
@@ -77,6 +110,15 @@ Replacement judgeReplacement(const statefulgroup::Observed& observed, const kube
     for (const Member& member : shard.members) {
       if (!member.hasPod() || !(member.pod->meta.uid == pod.meta.uid)) continue;
       result.refusal = memberRefusal(shard, member, group);
+      if (deletes_claims && result.refusal.empty()) {
+        result.claims = claimsInUse(member);
+        result.refusal = result.claims.empty() ? "it has no claim of its own"
+                                               : deletionRefusal(shard, member, group);
+        if (!statefulgroup::hasSyncCheck(group.spec))
+          result.remarks.emplace_back(
+              "the group has no postRestart hook, so the new pod can be ready before it has the "
+              "data; check that it has before you replace another member");
+      }
       const bool leads =
           std::any_of(group.spec.roles.begin(), group.spec.roles.end(), [&](const auto& role) {
             return !role.name.empty() && role.name == member.agent.role.role &&

@@ -13,10 +13,12 @@ namespace stowage::kubectl {
 struct Replacement {
   std::string refusal;               // It is empty if the pod may be replaced.
   std::vector<std::string> remarks;  // Side effects that the user should know about.
+  std::vector<kubeapi::PersistentVolumeClaimPtr> claims;  // The claims to delete.
 };
 
+// With `deletes_claims`, `observed` must have the group's claims.
 Replacement judgeReplacement(const statefulgroup::Observed& observed, const kubeapi::MemberPod& pod,
-                             base::WallTime now);
+                             base::WallTime now, bool deletes_claims = false);
 
 // Returns the pod patch that requests a replacement from the operator. With `with_metadata`, the
 // patch also sets the labels and annotations of the group's pod template, because an admission

@@ -60,7 +60,7 @@ base::Result<std::string> Verbs::run(const Options& options) {
     case Verb::kResume:
       return setPaused(options.name, options.verb == Verb::kPause);
     case Verb::kReplace:
-      return replace(options.name);
+      return replace(options);
     case Verb::kSwitchover:
       return switchOver(api_, clock_, ns_, options);
   }
@@ -202,7 +202,36 @@ base::Result<std::string> Verbs::setPaused(const std::string& name, bool paused)
                 : fmt::format("{}: managed again\n", name);
 }
 
-base::Result<std::string> Verbs::replace(const std::string& name) {
+// Annotates the pod instead of deleting it. The operator then replaces it when that is safe, which
+// may mean waiting for a leader switchover, a health check or the PodDisruptionBudget. Kubernetes
+// keeps the deleted claims until then.
+base::Status Verbs::requestReplacement(const kubeapi::StatefulGroup& group,
+                                       const kubeapi::MemberPod& pod,
+                                       const std::vector<kubeapi::PersistentVolumeClaimPtr>& claims,
+                                       bool dry_run) {
+  const std::string name = pod.meta.name.str();
+  for (const auto& claim : claims) {
+    Json body = {{"preconditions", {{"uid", claim->meta.uid.view()}}}};
+    if (dry_run) body["dryRun"] = {"All"};
+    const auto deleted = api_.remove(claimPath(ns_, claim->meta.name.str()), body.dump(), {}, {});
+    if (!deleted) return failed(name + " is not replaced", deleted.error());
+  }
+  k8sclient::CallOptions options = writeOptions();
+  if (dry_run) options.query.emplace_back("dryRun", "All");
+  const auto path = k8sclient::resourcePath({"", "v1", "pods"}, ns_, name);
+  const base::WallTime now = clock_.wallNow();
+  const std::string request = replacementRequest(group, pod, now, false);
+  const std::string with_metadata = replacementRequest(group, pod, now, true);
+  auto answer = api_.patch(path, k8sclient::PatchType::kMerge, request, options, {});
+  const bool refused = !answer && (answer.error().code == base::Code::kForbidden ||
+                                   answer.error().code == base::Code::kInvalidArgument);
+  if (refused && with_metadata != request)
+    answer = api_.patch(path, k8sclient::PatchType::kMerge, with_metadata, options, {});
+  return answer ? base::Status() : failed(name + " is not replaced", answer.error());
+}
+
+base::Result<std::string> Verbs::replace(const Options& options) {
+  const std::string& name = options.name;
   const auto pod = reader_.pod(name);
   if (!pod) return base::fail(pod.error());
   const kubeapi::ObjectMeta& meta = (*pod)->meta;
@@ -211,40 +240,37 @@ base::Result<std::string> Verbs::replace(const std::string& name) {
   if (label == nullptr || owner == nullptr || owner->kind.view() != "StatefulGroup")
     return base::fail(base::Code::kInvalidArgument,
                       fmt::format("pod {} is not a member of a StatefulGroup", name));
-  const auto read = reader_.groupWithObjects(owner->name.str());
+  auto read = reader_.groupWithObjects(owner->name.str());
   if (!read) return base::fail(read.error());
   if (!statefulgroup::isOwnedBy(meta, *read->observed.group))
     return base::fail(
         base::Code::kInvalidArgument,
         fmt::format("pod {} belongs to an earlier group {}", name, owner->name.view()));
-  const Replacement verdict = judgeReplacement(read->observed, **pod, clock_.wallNow());
+  if (options.delete_claims) {
+    if (base::Status listed = reader_.addClaims(read->observed); !listed.ok())
+      return base::fail(listed);
+  }
+  const Replacement verdict =
+      judgeReplacement(read->observed, **pod, clock_.wallNow(), options.delete_claims);
   if (!verdict.refusal.empty())
     return base::fail(base::Code::kConflict,
                       fmt::format("{} is not replaced: {}", name, verdict.refusal));
-  // Annotate the pod instead of deleting it. The operator then replaces it when that is safe, which
-  // may mean waiting for a leader switchover, a health check or the PodDisruptionBudget.
-  const auto path = k8sclient::resourcePath({"", "v1", "pods"}, ns_, name);
   const kubeapi::StatefulGroup& group = *read->observed.group;
-  const base::WallTime now = clock_.wallNow();
-  const std::string request = replacementRequest(group, **pod, now, false);
-  const std::string with_metadata = replacementRequest(group, **pod, now, true);
-  const auto ask = [&](const std::string& patch) {
-    return api_.patch(path, k8sclient::PatchType::kMerge, patch, writeOptions(), {});
-  };
-  auto answer = ask(request);
-  const bool refused = !answer && (answer.error().code == base::Code::kForbidden ||
-                                   answer.error().code == base::Code::kInvalidArgument);
-  if (refused && with_metadata != request) answer = ask(with_metadata);
-  if (!answer) return base::fail(failed(name + " is not replaced", answer.error()));
+  // A claim stays deleted, so the API server must be willing to make all changes before the first.
+  base::Status asked;
+  if (options.delete_claims) asked = requestReplacement(group, **pod, verdict.claims, true);
+  if (asked.ok()) asked = requestReplacement(group, **pod, verdict.claims, false);
+  if (!asked.ok()) return base::fail(asked);
   std::string text = fmt::format(
-      "{}: the operator replaces the pod as soon as the shard can spare the member; name and "
-      "claims stay: {}\n",
-      name,
+      "{}: the operator replaces the pod as soon as the shard can spare the member; {}: {}\n", name,
+      options.delete_claims ? "it gets empty volumes" : "name and claims stay",
       shell::kubectl("stowage status")
           .arg(owner->name.view())
           .inNamespace(ns_)
           .flag("--watch")
           .text());
+  for (const auto& claim : verdict.claims)
+    text += fmt::format("Claim {} is deleted with the pod.\n", claim->meta.name.view());
   for (const std::string& remark : verdict.remarks)
     text += "Note: " + base::oneLine(remark, kMaxLineBytes) + "\n";
   return text;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <stop_token>
 #include <string>
+#include <vector>
 
 #include "base/clock.h"
 #include "cmd/kubectl-stowage/group/group_reader.h"
@@ -33,7 +34,11 @@ class Verbs {
   base::Status setField(const kubeapi::StatefulGroup& group, const std::string& field,
                         const std::string& value);
   base::Result<std::string> setPaused(const std::string& name, bool paused);
-  base::Result<std::string> replace(const std::string& pod);
+  base::Result<std::string> replace(const Options& options);
+  base::Status requestReplacement(const kubeapi::StatefulGroup& group,
+                                  const kubeapi::MemberPod& pod,
+                                  const std::vector<kubeapi::PersistentVolumeClaimPtr>& claims,
+                                  bool dry_run);
   // Call this after a failed patch. Returns an error message if another client has changed or
   // recreated the group since it was read, or else nullopt.
   std::optional<std::string> concurrentChangeOf(const kubeapi::StatefulGroup& group);

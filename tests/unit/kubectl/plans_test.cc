@@ -151,10 +151,10 @@ TEST_F(RollbackTest, FailsIfTheRevisionDoesNotExist) {
 
 class ReplacementTest : public KubectlTest {
  protected:
-  Replacement judge(const std::string& name) {
+  Replacement judge(const std::string& name, bool deletes_claims = false) {
     const auto seen = observed();
     for (const auto& pod : seen.pods) {
-      if (pod->meta.name.view() == name) return judgeReplacement(seen, *pod, now());
+      if (pod->meta.name.view() == name) return judgeReplacement(seen, *pod, now(), deletes_claims);
     }
     ADD_FAILURE() << "no pod " << name;
     return {};
@@ -185,6 +185,46 @@ TEST_F(ReplacementTest, ASingleReplicaNeedsSingleReplicaAllow) {
   EXPECT_THAT(judge("db-0-0").refusal, HasSubstr("disruption.singleReplica Allow"));
   harness_.put(1, 1, {{"disruption", {{"singleReplica", "Allow"}}}});
   EXPECT_EQ(judge("db-0-0").refusal, "");
+}
+
+TEST_F(ReplacementTest, DeletesOnlyTheMembersOwnClaimsAndOnlyOnRequest) {
+  harness_.put(1, 3);
+  EXPECT_EQ(judge("db-0-1", true).refusal, "it has no claim of its own");
+  harness_.asAnotherClient([&] {
+    harness_.cluster.create({statefulgroup::Resource::kClaims, "ns", "dumps"}, R"({"metadata": {}})", statefulgroup::DryRun::kNo);
+  });
+  Json more = testing::withClaims();
+  more["template"]["spec"]["volumes"][0] = {{"name", "dumps"},
+                                            {"persistentVolumeClaim", {{"claimName", "dumps"}}}};
+  harness_.put(1, 3, more);
+  EXPECT_THAT(judge("db-0-1").claims, IsEmpty());
+  const Replacement verdict = judge("db-0-1", true);
+  EXPECT_EQ(verdict.refusal, "");
+  ASSERT_EQ(verdict.claims.size(), 1U);
+  EXPECT_EQ(verdict.claims[0]->meta.name.view(), "data-db-0-1");
+  EXPECT_THAT(verdict.remarks, ElementsAre(HasSubstr("no postRestart hook")));
+}
+
+TEST_F(ReplacementTest, KeepsClaimsThatTheShardMayNeedUnlessTheirVolumesAreLost) {
+  harness_.put(1, 3, testing::withClaims());
+  harness_.cluster.end("db-0-1", "Failed");
+  EXPECT_EQ(judge("db-0-1", true).refusal, "");
+  harness_.cluster.setReady("db-0-2", false);
+  EXPECT_THAT(judge("db-0-1", true).refusal, HasSubstr("shard 0 may need its data"));
+  harness_.cluster.setClaimStatus("data-db-0-1", {{"phase", "Lost"}});
+  EXPECT_EQ(judge("db-0-1", true).refusal, "");
+}
+
+TEST_F(ReplacementTest, KeepsTheOnlyCopyOfTheData) {
+  harness_.put(1, 1, testing::withClaims({{"disruption", {{"singleReplica", "Allow"}}}}));
+  EXPECT_THAT(judge("db-0-0", true).refusal, HasSubstr("shard 0 may need its data"));
+}
+
+TEST_F(ReplacementTest, KeepsClaimsWhileAnotherMemberWaitsForItsReplacement) {
+  harness_.put(1, 3, testing::withClaims());
+  harness_.cluster.patch({statefulgroup::Resource::kPods, "ns", "db-0-0"}, "",
+                         R"({"metadata": {"annotations": {"stowage.dev/replace": "now"}}})");
+  EXPECT_THAT(judge("db-0-1", true).refusal, HasSubstr("db-0-0 is being replaced"));
 }
 
 TEST_F(ReplacementTest, IsRefusedWhileTheGroupIsPaused) {

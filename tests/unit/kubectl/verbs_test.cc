@@ -46,8 +46,9 @@ class VerbsTest : public KubectlTest {
     return harness_.cluster.find(Resource::kPods, name)->dump();
   }
   // Returns the verb's output, or "error: " followed by the error message.
-  std::string run(Verb verb, const std::string& name) {
+  std::string run(Verb verb, const std::string& name, bool delete_claims = false) {
     Options options;
+    options.delete_claims = delete_claims;
     options.verb = verb;
     options.name = name;
     const auto result = verbs_.run(options);
@@ -226,6 +227,20 @@ TEST_F(VerbsTest, ARefusedReplaceWritesNothing) {
   api_.answer(foreign.dump());
   answerEverything();
   EXPECT_THAT(run(Verb::kReplace, "db-0-1"), HasSubstr("belongs to an earlier group"));
+}
+
+TEST_F(VerbsTest, ReplaceDeletesNoClaimIfTheApiServerWouldRefuseTheRequest) {
+  harness_.put(1, 3, testing::withClaims());
+  api_.answer(pod("db-0-1"));
+  answerEverything();
+  api_.answer(list(Resource::kClaims));
+  api_.answer("{}");
+  api_.fail(testing::apiError(403, "Forbidden", "pods is forbidden"));
+  EXPECT_EQ(run(Verb::kReplace, "db-0-1", true),
+            "error: db-0-1 is not replaced: pods is forbidden");
+  ASSERT_THAT(api_.calls(), SizeIs(8));
+  EXPECT_THAT(api_.calls().at(6).body, HasSubstr(R"("dryRun":["All"])"));
+  EXPECT_THAT(lastCall().line(), HasSubstr("dryRun=All"));
 }
 
 TEST_F(VerbsTest, ReplaceReportsAFailedPatch) {
