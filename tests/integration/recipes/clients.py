@@ -20,6 +20,8 @@ import valkey
 
 PASSWORD = "0123456789abcdef"
 logging.getLogger("kazoo").setLevel(logging.CRITICAL + 1)
+# kazoo does not know ZooKeeper's error SESSIONCLOSEDREQUIRESASLAUTH, and would hang.
+kazoo.exceptions.EXCEPTIONS[-124] = kazoo.exceptions.AuthFailedError
 
 
 class Etcd:

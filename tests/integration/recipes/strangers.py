@@ -23,8 +23,6 @@ REFUSALS = (
     pg8000.exceptions.Error,
     valkey.ConnectionError,  # This includes a missing password.
 )
-# kazoo does not know ZooKeeper's error SESSIONCLOSEDREQUIRESASLAUTH, and would hang.
-kazoo.exceptions.EXCEPTIONS[-124] = kazoo.exceptions.AuthFailedError
 Attempt = Callable[[str], object]  # Takes a member's address. A refusal is an exception or a false value.
 
 
