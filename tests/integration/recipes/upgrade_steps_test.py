@@ -129,6 +129,8 @@ class UpgradeSteps(unittest.TestCase):
         group.await_rest(without=frozenset(before))
         valkey_cluster.await_healthy(group)
         self.assertEqual(ways_in(group), set())
+        with client.writing(numbers):
+            group.restart()
         self.assertLessEqual(client.acknowledged, client.read())
 
 
