@@ -313,6 +313,7 @@ def check_yaml(cluster):
 
 
 def refusal_of_server(cluster, item):
+    item.setdefault("metadata", {}).setdefault("namespace", "kube-public")  # The bystanders have taken the names in default.
     done = subprocess.run([cluster.bin / "kubectl", "--kubeconfig", cluster.admin, "create", "--dry-run=server", "--validate=strict",
                            "-f", "-"], input=yaml.safe_dump(item), capture_output=True, text=True, check=False)
     return (done.stderr or "refused") if done.returncode else ""
