@@ -4,6 +4,7 @@
 tests/integration/recipes/switchover_test.py BUILD
 """
 
+import concurrent.futures
 import contextlib
 import pathlib
 import sys
@@ -11,7 +12,7 @@ import unittest
 
 sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
 from api_server import wait_for
-from workloads import SYSTEMS, Group, clients_of, create_all, open_cluster, side_by_side
+from workloads import PATIENCE, SYSTEMS, Group, clients_of, create_all, open_cluster, side_by_side
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
 NOT_IN_SYNC = "is not an available voting member of shard 0 that is in sync"
@@ -50,6 +51,35 @@ def switch_over_to(group: Group, wanted: str) -> str:
     return wait_for(f"{wanted} is in sync", attempt, interval=1)
 
 
+def cordon_two_of_three(group: Group) -> tuple[list[str], str]:
+    """Returns the members that lead afterwards, in order, and the member whose node stays."""
+    leader, follower, staying = group.members()
+    nodes = [pod["spec"]["nodeName"] for pod in (follower, leader)]
+    leaders = group.cluster.leaders[group.namespace, group.name]
+    before, names_by_uid = len(leaders), {pod["metadata"]["uid"]: pod["metadata"]["name"] for pod in group.pods()}
+    group.cluster.kubectl("cordon", *nodes)
+    wait_for("a switchover", lambda: leaders[before:], PATIENCE)
+    group.cluster.kubectl("uncordon", *nodes)
+    group.await_rest()
+    return [names_by_uid[uid] for uid in leaders[before:]], staying["metadata"]["name"]
+
+
+def switch_over_during_a_copy(group: Group) -> str:
+    """The copy is slow, and has the user and the stream of Patroni's copy for a new member. Returns its error."""
+    primary, standby, _ = group.members()
+    copy = (
+        f"kubectl exec {standby['metadata']['name']} -n {group.namespace} -c postgresql -- sh -c "
+        f"'PGPASSWORD=$PATRONI_REPLICATION_PASSWORD timeout 120 pg_basebackup -h {primary['status']['podIP']} "
+        "-U standby -D /tmp/copy -X stream --checkpoint=fast --max-rate=32k'"
+    )
+    streams = "SELECT 1 FROM pg_stat_replication WHERE application_name = 'pg_basebackup' AND state = 'streaming'"
+    with concurrent.futures.ThreadPoolExecutor() as threads:
+        copying = threads.submit(group.cluster.shell, copy)
+        wait_for("the copy", lambda: group.writer.until_it_works(lambda one: one.line.run(streams)), PATIENCE, 0.5)
+        switch_over(group)
+        return str(copying.exception())
+
+
 class Switchover(unittest.TestCase):
     def test_the_leader_moves_without_a_restart_or_a_lost_write(self) -> None:
         cluster = open_cluster(self.enterContext(contextlib.ExitStack()), BUILD)
@@ -68,6 +98,11 @@ class Switchover(unittest.TestCase):
                 self.assertNotEqual(switch_over(group), first)
                 for wanted in reversed(names(group)[1:]):
                     self.assertEqual(switch_over_to(group, wanted), wanted)
+                if group.system == "postgresql":
+                    self.assertIn("pg_basebackup: error", switch_over_during_a_copy(group))
+                for _ in range(3):
+                    leaders, staying = cordon_two_of_three(group)
+                    self.assertEqual(leaders, [staying])
         self.assertEqual([writer.lost() for writer in writers], [[], []])
         self.assertEqual(group.uids(), uids)
 

@@ -32,8 +32,10 @@ require_current_voters() {
 
 # The primary lists a standby for a minute after its link has failed, and its shutdown would wait for that standby while
 # clients cannot write. So each standby must confirm some WAL first. txid_current() writes some in an idle database.
+# The stream of a member that is being copied confirms WAL only rarely, but at once in a shutdown. Patroni starts the copy again.
 require_live_standbys() {
-  positions="SELECT application_name, pid, flush_lsn FROM pg_stat_replication WHERE usename = 'standby' AND state = 'streaming'"
+  positions="SELECT application_name, pid, flush_lsn FROM pg_stat_replication
+    WHERE usename = 'standby' AND state = 'streaming' AND application_name <> 'pg_basebackup'"
   before=$(psql -XAtq -U postgres -d postgres -c "$positions" -c "SELECT FROM txid_current()") || return 0
   for _ in $(seq 25); do
     silent=$(psql -XAtq -U postgres -d postgres -c "$positions" | grep . | grep -xF "$before") || return 0
@@ -51,7 +53,8 @@ standbys=$(printf %s "$status" | jq '[.replication[]? | select(.sync_state == "q
 require_current_voters
 require_live_standbys
 
-# Patroni chooses unless the user has named a member, because the other standbys then follow the winner sooner.
+# Patroni chooses, because the other standbys then follow the winner sooner. The candidate counts only if a user has named it,
+# or if another standby is about to stop.
 request="\"leader\": \"$PATRONI_NAME\""
 case $STOWAGE_OPERATION_ID in */SwitchoverTo/*)
   candidate=$STOWAGE_CANDIDATE
