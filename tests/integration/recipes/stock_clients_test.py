@@ -56,7 +56,19 @@ class Recipe(unittest.TestCase):
         return self.group.members()[0]["metadata"]["name"]
 
     def switch_over(self, flags: str = "") -> None:
-        self.group.cluster.shell(f"kubectl stowage switchover {self.group.name} -n {self.group.namespace} {flags}")
+        """The operator refuses the request while it cannot confirm that the other members are in sync."""
+        group = self.group
+
+        def attempt() -> bool:
+            try:
+                group.cluster.shell(f"kubectl stowage switchover {group.name} -n {group.namespace} {flags}")
+            except AssertionError as error:
+                if "remains the leader" not in str(error):
+                    raise
+                return False
+            return True
+
+        wait_for("a switchover", attempt, PATIENCE, 1)
 
     def check(
         self, move: Callable[[], None], times: int = 1, delay: int = USUAL_DELAY, seconds: int = SECONDS_TO_FOLLOW
