@@ -93,6 +93,15 @@ TEST_F(RequestedSwitchover, ADrainNamesTheCandidateIfAnotherSuccessorIsDrainedTo
   EXPECT_THAT(candidates_, ElementsAre("db-0-2"));
 }
 
+TEST_F(RequestedSwitchover, ADrainNamesTheCandidateEvenIfTheDrainedSuccessorIsUnreadyNow) {
+  unready = {"db-0-1"};
+  cluster.setReady("db-0-1", false);
+  view.nodes["node-of-db-0-0"].unschedulable = true;
+  view.nodes["node-of-db-0-1"].unschedulable = true;
+  runFor(4);
+  EXPECT_THAT(ids_, ElementsAre(HasSubstr("/SwitchoverTo/")));
+}
+
 TEST_F(RequestedSwitchover, AnUpdateNamesTheCandidateIfAnotherSuccessorIsDrained) {
   view.nodes["node-of-db-0-1"].unschedulable = true;
   Json more = withImage("example.test/db:2");
