@@ -32,7 +32,9 @@ class ClaimRightsIt : public VolumeWorld {
                             {"selector", {{"matchLabels", {{"app", "db"}}}}},
                             {"template",
                              {{"metadata", {{"labels", {{"app", "db"}}}}},
-                              {"spec", {{"containers", Json::array({container})}}}}},
+                              {"spec",
+                               {{"schedulerName", "stowage-scheduler"},
+                                {"containers", Json::array({container})}}}}},
                             {"volumeClaimTemplates", Json::array({claim_template})}}}}});
   }
   void deleteObject(const std::vector<std::string>& what) {
