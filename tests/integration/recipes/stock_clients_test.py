@@ -63,7 +63,7 @@ class Recipe(unittest.TestCase):
             try:
                 group.cluster.shell(f"kubectl stowage switchover {group.name} -n {group.namespace} {flags}")
             except AssertionError as error:
-                if "remains the leader" not in str(error):
+                if "remains the leader" not in str(error) and "available and in sync" not in str(error):
                     raise
                 return False
             return True
