@@ -256,11 +256,14 @@ class Restores(unittest.TestCase):
         guide.refuse("Take a backup now", "has failed")
         self.assertTrue(dumps(group) == kept, "the failed backup or the other group has changed the dumps")
         guide.follow("Suspend backups", "Restore a dump")
-        self.check_restored(group, numbers)
+        group.apply()
         guide.follow("Resume backups")
         self.assertFalse(set(other.writer.acknowledged) & group.writer.read(), "the group has the other one's data")
-        self.assertTrue((other.writer.read(), dumps(other), processes(other)) == others, "the other group has changed")
-        other.delete()
+        self.assertEqual(other.writer.read(), others[0])
+        self.assertTrue(dumps(other) == others[1], "the other group's dumps have changed")
+        self.assertEqual(processes(other), others[2], "a member of the other group has restarted")
+        other.delete()  # It shares the node that the failover turns off.
+        self.check_restored(group, numbers)
 
     @for_each_system
     def test_deleted_group_returns_from_a_volume(self, group: Group) -> None:
