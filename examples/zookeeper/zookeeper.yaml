@@ -47,6 +47,13 @@ data:
     # The leader is asked, because a member that has not joined yet also lists itself.
     voters() { local at; at=$(leader) && ask "$at" conf | grep '^server\..*:participant'; }
 
+    # A voter with a higher id calls a new member back for the election, but logs in only at other voters (ZooKeeper's
+    # QuorumCnxManager). So that member cannot join while it requires logins from members. The argument lists the voters.
+    blocks_callback() {
+      [[ -e /data/conf/joining ]] && grep -qx quorum.auth.serverRequireSasl=true /data/conf/zoo.cfg &&
+        (($(cut -d= -f1 <<< "$1" | cut -d. -f2 | sort -n | tail -n 1) > my_id))
+    }
+
     # zkCli.sh reports no failure of a command from its input, so callers check the result.
     reconfig() {
       local at output
@@ -292,7 +299,12 @@ data:
     configure_authentication /data/conf/next.cfg
     sync /data/myid /data/conf/*
     mv /data/conf/next.cfg /data/conf/zoo.cfg
-    rm -f /tmp/waiting /tmp/consent /tmp/reseed /data/bootstrap
+    rm -f /tmp/waiting /tmp/consent /tmp/reseed /tmp/admits-callback /data/bootstrap
+    # Only a leader sends data to members, and watch.sh restarts this member as soon as it could become one.
+    if blocks_callback "$(< "$dynamic")"; then
+      sed -i 's/^\(quorum.auth.serverRequireSasl\)=true/\1=false/' /data/conf/zoo.cfg
+      touch /tmp/admits-callback
+    fi
 
     digest=$(printf 'super:%s' "$PASSWORD" | openssl sha1 -binary | base64)
     export SERVER_JVMFLAGS="-Dzookeeper.DigestAuthenticationProvider.superDigest=super:$digest
@@ -385,11 +397,17 @@ data:
     . /recipe/functions.sh
     server=$1 synced_at=''
 
+    restart() { echo "restarting, because $*"; kill "$server"; exit; }
+
     # The operator calls no join hook for a restored claim that says its member has joined.
     become_voter() {
       local known output
       known=$(voters) || return
-      if lists_me "$known"; then rm /data/conf/joining; return; fi
+      if lists_me "$known"; then
+        rm /data/conf/joining
+        [[ ! -e /tmp/admits-callback ]] || restart "the member is a voter now, and must require logins from the others"
+        return
+      fi
       ((STOWAGE_ORDINAL < $(wanted_members))) || return
       # Fewer than three voters survive no failure. Otherwise the operator gets time to add the members in its own order.
       (($(count . "$known") < 3 || SECONDS - synced_at > 30)) || return
@@ -413,10 +431,10 @@ data:
         [[ ! -e /tmp/consent && ! -e /data/conf/copied ]] || rm -f /tmp/consent /data/conf/copied
         [[ ! -e /data/conf/joining ]] || become_voter
       elif [[ -n $status ]] && must_reseed; then
-        echo "restarting, because the ensemble is seeded again"
         touch /tmp/reseed
-        kill "$server"
-        exit
+        restart "the ensemble is seeded again"
+      elif [[ -n $status && -e /data/conf/joining ]] && known=$(voters 2>/dev/null) && blocks_callback "$known"; then
+        restart "a member with a higher id has become a voter first"
       fi
     done
   seed.sh: |

@@ -25,6 +25,13 @@ leader() {
 # The leader is asked, because a member that has not joined yet also lists itself.
 voters() { local at; at=$(leader) && ask "$at" conf | grep '^server\..*:participant'; }
 
+# A voter with a higher id calls a new member back for the election, but logs in only at other voters (ZooKeeper's
+# QuorumCnxManager). So that member cannot join while it requires logins from members. The argument lists the voters.
+blocks_callback() {
+  [[ -e /data/conf/joining ]] && grep -qx quorum.auth.serverRequireSasl=true /data/conf/zoo.cfg &&
+    (($(cut -d= -f1 <<< "$1" | cut -d. -f2 | sort -n | tail -n 1) > my_id))
+}
+
 # zkCli.sh reports no failure of a command from its input, so callers check the result.
 reconfig() {
   local at output

@@ -91,7 +91,12 @@ grep -qsx "$my_id" /data/myid || echo "$my_id" > /data/myid
 configure_authentication /data/conf/next.cfg
 sync /data/myid /data/conf/*
 mv /data/conf/next.cfg /data/conf/zoo.cfg
-rm -f /tmp/waiting /tmp/consent /tmp/reseed /data/bootstrap
+rm -f /tmp/waiting /tmp/consent /tmp/reseed /tmp/admits-callback /data/bootstrap
+# Only a leader sends data to members, and watch.sh restarts this member as soon as it could become one.
+if blocks_callback "$(< "$dynamic")"; then
+  sed -i 's/^\(quorum.auth.serverRequireSasl\)=true/\1=false/' /data/conf/zoo.cfg
+  touch /tmp/admits-callback
+fi
 
 digest=$(printf 'super:%s' "$PASSWORD" | openssl sha1 -binary | base64)
 export SERVER_JVMFLAGS="-Dzookeeper.DigestAuthenticationProvider.superDigest=super:$digest

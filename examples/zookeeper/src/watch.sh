@@ -4,11 +4,17 @@
 . /recipe/functions.sh
 server=$1 synced_at=''
 
+restart() { echo "restarting, because $*"; kill "$server"; exit; }
+
 # The operator calls no join hook for a restored claim that says its member has joined.
 become_voter() {
   local known output
   known=$(voters) || return
-  if lists_me "$known"; then rm /data/conf/joining; return; fi
+  if lists_me "$known"; then
+    rm /data/conf/joining
+    [[ ! -e /tmp/admits-callback ]] || restart "the member is a voter now, and must require logins from the others"
+    return
+  fi
   ((STOWAGE_ORDINAL < $(wanted_members))) || return
   # Fewer than three voters survive no failure. Otherwise the operator gets time to add the members in its own order.
   (($(count . "$known") < 3 || SECONDS - synced_at > 30)) || return
@@ -32,9 +38,9 @@ while sleep 3; do
     [[ ! -e /tmp/consent && ! -e /data/conf/copied ]] || rm -f /tmp/consent /data/conf/copied
     [[ ! -e /data/conf/joining ]] || become_voter
   elif [[ -n $status ]] && must_reseed; then
-    echo "restarting, because the ensemble is seeded again"
     touch /tmp/reseed
-    kill "$server"
-    exit
+    restart "the ensemble is seeded again"
+  elif [[ -n $status && -e /data/conf/joining ]] && known=$(voters 2>/dev/null) && blocks_callback "$known"; then
+    restart "a member with a higher id has become a voter first"
   fi
 done

@@ -47,6 +47,8 @@ class Zookeeper(unittest.TestCase):
                 lines = connection.line.get("/zookeeper/config")[0].decode().splitlines()
             voters = [line.split("=")[1].split(".")[0] for line in lines if "participant" in line]
             self.assertEqual(voters, [f"{group.name}-0-{ordinal}" for ordinal in range(3)])
+            _, volume = self.cluster.volume(group.namespace, f"data-{pod['metadata']['name']}")
+            self.assertIn("quorum.auth.serverRequireSasl=true", (volume / "conf/zoo.cfg").read_text().split())
 
     def server_logs(self) -> str:
         files = self.cluster.folder.glob(f"nodes/logs/{self.group.namespace}_*_zookeeper.log")
