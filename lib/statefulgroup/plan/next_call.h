@@ -38,9 +38,8 @@
 // and again if the operator restarts. When it expires, the operator records one event, and then:
 //   pre-disruption, post-restart (healthGates.timeoutSeconds) and switchover (its timeoutSeconds):
 //       with failurePolicy Block the calls continue, and with Proceed the hook is skipped;
-//   join, leave (membership.timeoutSeconds, or the command's own while it runs): the calls
-//   continue; removeShard (membership.timeoutSeconds, from its first failure): the calls continue,
-//   and the
+//   join, leave (membership.timeoutSeconds, or that of a running command): the calls continue;
+//   removeShard (membership.timeoutSeconds, from its first failure): the calls continue, and the
 //       group reports ShardRemovalBlocked.
 #pragma once
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -17,33 +18,60 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-bool usesVolume(const Json& containers, const std::string& volume) {
-  const auto is_volume = [&](const Json& use) { return textOf(use, "name") == volume; };
-  return std::ranges::any_of(containers, [&](const Json& container) {
-    return std::ranges::any_of(listOf(container, "volumeMounts"), is_volume) ||
-           std::ranges::any_of(listOf(container, "volumeDevices"), is_volume);
-  });
-}
+// How a container uses a volume. Later values give it more of the data.
+enum class Use : std::uint8_t { kNone, kInInitContainer, kReads, kWrites };
 
 struct Mount {
   std::string volume;
-  // An init container that still mounts the volume does not give the data to the service.
-  bool in_main_container = false;
+  std::map<std::string, Use> uses;  // Has all containers, by name.
+  // The first container with the greatest use is taken for the service. The others are helpers,
+  // such as an exporter, whose mounts neither matter nor replace the service's.
+  std::string service;
+  Use use = Use::kNone;
 };
 
-// Returns the claims that the pod's containers use, by their names.
+Use useOf(const Json& container, const std::string& volume, bool is_init) {
+  Use most = Use::kNone;
+  for (const char* kind : {"volumeMounts", "volumeDevices"}) {
+    for (const Json& one : listOf(container, kind)) {
+      if (textOf(one, "name") != volume) continue;
+      if (is_init) return Use::kInInitContainer;
+      const Json* read_only = memberOf(one, "readOnly");
+      most =
+          std::max(most, read_only != nullptr && *read_only == true ? Use::kReads : Use::kWrites);
+    }
+  }
+  return most;
+}
+
+// Returns the pod's claims, by their names.
 std::map<std::string, Mount> mountsOf(const Json& pod) {
   std::map<std::string, Mount> mounts;
   const Json* spec = memberOf(pod, "spec");
   if (spec == nullptr) return mounts;
   for (const Json& volume : listOf(*spec, "volumes")) {
     const Json* source = memberOf(volume, "persistentVolumeClaim");
-    const std::string name = textOf(volume, "name");
-    const bool is_main = usesVolume(listOf(*spec, "containers"), name);
-    if (source != nullptr && (is_main || usesVolume(listOf(*spec, "initContainers"), name)))
-      mounts.emplace(textOf(*source, "claimName"), Mount{name, is_main});
+    if (source == nullptr) continue;
+    Mount& mount = mounts[textOf(*source, "claimName")];
+    mount.volume = textOf(volume, "name");
+    for (const bool is_init : {false, true}) {
+      for (const Json& container : listOf(*spec, is_init ? "initContainers" : "containers")) {
+        const Use use = mount.uses[textOf(container, "name")] =
+            useOf(container, mount.volume, is_init);
+        if (use <= mount.use) continue;
+        mount.service = textOf(container, "name");
+        mount.use = use;
+      }
+    }
   }
   return mounts;
+}
+
+// If the service's container is gone, it may have been renamed.
+bool keepsData(const Mount& present, const Mount& next) {
+  if (present.use <= Use::kInInitContainer) return next.use >= present.use;
+  const auto same = next.uses.find(present.service);
+  return same == next.uses.end() ? next.use >= present.use : same->second != Use::kNone;
 }
 
 // Returns the revision from which an unfinished rollout started. Its mounts are the ones to keep,
@@ -103,19 +131,19 @@ TemplateCheck checkMounts(const GroupContext& context, const RevisionHistory& hi
                 fmt::format("reading pod {}: {}", name, live.message)};
       if (live.ok()) present = parseJson(live.body).value_or(Json());
     }
-    const auto kept = mountsOf(pod_of(next));
+    auto kept = mountsOf(pod_of(next));
     for (const auto& [claim, mount] : mountsOf(present)) {
-      const auto found = kept.find(claim);
-      const bool stays =
-          found != kept.end() && (found->second.in_main_container || !mount.in_main_container);
       const bool is_shared = claim != context.names.claim(mount.volume, replica);
-      if (stays || is_shared || mayUnmount(context.group, mount.volume)) continue;
-      return {TemplateCheck::State::kRejected,
-              fmt::format("the next pod of {0} would not mount its claim {1}, and would start "
-                          "without that data; keep a claim template named {2} and its volumeMounts "
-                          "or volumeDevices, or to drop the claim on purpose, add {2} to the "
-                          "group's annotation {3}",
-                          name, claim, mount.volume, kUnmountAnnotation)};
+      if (is_shared || keepsData(mount, kept[claim]) || mayUnmount(context.group, mount.volume))
+        continue;
+      return {
+          TemplateCheck::State::kRejected,
+          fmt::format(
+              "the next pod of {0} would not mount its claim {1} in container {4}, and would start "
+              "without that data; keep a claim template named {2} and its volumeMounts "
+              "or volumeDevices, or to drop the claim on purpose, add {2} to the "
+              "group's annotation {3}",
+              name, claim, mount.volume, kUnmountAnnotation, mount.service)};
     }
   }
   return {TemplateCheck::State::kValid, {}};

@@ -114,6 +114,20 @@ TEST_F(KeptData, AMountInAnInitContainerDoesNotReplaceThatOfTheService) {
   expectRollout();
 }
 
+TEST_F(KeptData, ASidecarsMountNeitherReplacesThatOfTheServiceNorIsNeeded) {
+  Json& containers = spec_["template"]["spec"]["containers"];
+  Json sidecar = container();
+  sidecar["name"] = "backup";
+  containers.push_back(sidecar);
+  put(spec_);
+  mount({});
+  expectRefusal("data-db-0-0 in container main");
+  mount({"data"});
+  containers[1].erase("volumeMounts");
+  container()["name"] = "renamed";
+  expectRollout();
+}
+
 TEST_F(KeptData, ADeviceCountsLikeAMount) {
   mount({"data"}, "volumeDevices");
   put(spec_);
@@ -130,7 +144,8 @@ TEST_F(KeptData, AnEmptyDirDoesNotReplaceTheClaim) {
 
 TEST_F(KeptData, SharedAndUnusedClaimsMayGo) {
   asAnotherClient([&] {
-    cluster.create({Resource::kClaims, "ns", "dumps"}, R"({"metadata": {}})", statefulgroup::DryRun::kNo);
+    cluster.create({Resource::kClaims, "ns", "dumps"}, R"({"metadata": {}})",
+                   statefulgroup::DryRun::kNo);
   });
   addTemplate("unused");
   spec_["template"]["spec"]["volumes"][0] = {{"name", "dumps"},
