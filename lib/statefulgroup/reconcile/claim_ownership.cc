@@ -121,7 +121,10 @@ ConfirmedClaims ClaimOwnership::readConfirmed(const UsedClaims& used) {
 // This includes the claims of former members. A group that is being deleted acquires no claims.
 bool ClaimOwnership::sync() {
   const kubeapi::StatefulGroup& group = context_.group;
-  const bool goes = group.spec.claim_retention.when_deleted == kubeapi::group::Retention::kDelete;
+  // In a foreground deletion, the garbage collector would take the claims from a StatefulSet that
+  // has returned, before the operator could release them.
+  const bool goes = group.spec.claim_retention.when_deleted == kubeapi::group::Retention::kDelete &&
+                    !context_.memory.has_statefulset;
   const UsedClaims used = findUsedClaims();
   bool all = group.meta.deletion_time || adoptUsedClaims(used);
   const ConfirmedClaims before = readConfirmed(used);
@@ -138,7 +141,9 @@ bool ClaimOwnership::sync() {
       if (!in_use || !before.being_deleted) confirmed.uids.insert(claim->meta.uid);
     }
     if (isAmongOwners(claim->meta, group) == goes || (goes && group.meta.deletion_time)) continue;
-    const Answer answer = setOwner(claim->meta);
+    const Answer answer = context_.memory.has_statefulset
+                              ? disownClaim(group, context_.writes, claim->meta)
+                              : setOwner(claim->meta);
     if (answer.ok() || answer.code == base::Code::kNotFound) continue;
     result_.fail(answer, "setting the owner of claim " + claim->meta.name.str());
     all = false;

@@ -68,6 +68,7 @@ struct GroupMemory {
   Symbol group_uid;
   GroupCalls hooks = {};
   std::map<Symbol, SyncRecord> sync_records = {};  // by uid of the pod
+  bool has_statefulset = false;  // A StatefulSet of the group's name competes for its claims.
   // When the leader stepped down in a switchover that is still running, by the name of its Service.
   std::map<std::string, base::WallTime> stepped_down = {};
   // The next reconcile begins with this shard, because the one before it used up the time.

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
 #include "kubeapi/workloads.h"
 #include "statefulgroup/plan/ownership.h"
 #include "statefulgroup/reconcile/live_objects.h"
@@ -24,7 +26,10 @@ std::string findStatefulSetConflict(const GroupContext& context, ResultBuilder& 
     return before != nullptr && before->reason == "StatefulSetConflict" ? before->message : "";
   }
   const auto statefulset = decode<kubeapi::StatefulSet>(answer);
-  if (statefulset == nullptr || statefulset->meta.deletion_time) return {};
+  const bool competes = statefulset != nullptr && !statefulset->meta.deletion_time;
+  if (std::exchange(context.memory.has_statefulset, competes) != competes)
+    result.requeueAfter(kRequeueSoon);
+  if (!competes) return {};
   return fmt::format(
       "StatefulSet {0} competes for the group's pods and claims; remove it from the Helm release "
       "or manifests that create it, and run: kubectl delete statefulset {0} -n {1} "

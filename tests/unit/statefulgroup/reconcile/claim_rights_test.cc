@@ -245,6 +245,9 @@ TEST_F(ClaimRights, ClaimsThatAnIdleStatefulSetWouldUseAreNotDeletedWithAHiberna
   for (const std::string& name : claims()) EXPECT_FALSE(isOwned(name)) << name;
   put(1, 3, likeAStatefulSet());
   EXPECT_EQ(condition("Ready"), "True/AllReady");
+  for (const std::string& name : claims()) EXPECT_FALSE(isOwned(name)) << name;
+  sets.remove("db", SimulatedStatefulSets::Cascade::kOrphan);
+  settle();
   for (const std::string& name : claims()) EXPECT_TRUE(isOwned(name)) << name;
 }
 

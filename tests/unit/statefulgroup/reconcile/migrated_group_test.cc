@@ -75,6 +75,24 @@ TEST_F(MigratedGroup, AStatefulSetThatComesBackIsReported) {
   EXPECT_EQ(condition("Degraded"), "False/AsWanted");
 }
 
+// In a foreground deletion, the garbage collector does not wait for the operator.
+TEST_F(MigratedGroup, DoesNotOwnItsClaimsWhileTheStatefulSetIsBack) {
+  put(1, 3,
+      withClaims({{"naming", "StatefulSet"},
+                  {"persistentVolumeClaimRetentionPolicy", {{"whenDeleted", "Delete"}}}}));
+  const auto owner = [&] {
+    return textAt(*cluster.find(Resource::kClaims, "data-db-1"),
+                  "/metadata/ownerReferences/0/kind");
+  };
+  SimulatedStatefulSets statefulsets(cluster);
+  statefulsets.put("db", 3);
+  settle();
+  EXPECT_EQ(owner(), "");
+  statefulsets.remove("db", SimulatedStatefulSets::Cascade::kOrphan);
+  settle();
+  EXPECT_EQ(owner(), "StatefulGroup");
+}
+
 // The group of a migration is deleted after its StatefulSet has come back, as in `helm rollback`.
 class RolledBackGroup : public GroupTest {
  protected:
