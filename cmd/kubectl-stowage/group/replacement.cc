@@ -109,8 +109,7 @@ Replacement judgeReplacement(const statefulgroup::Observed& observed, const kube
   for (const ShardView& shard : view.shards) {
     for (const Member& member : shard.members) {
       if (!member.hasPod() || !(member.pod->meta.uid == pod.meta.uid)) continue;
-      result.refusal = memberRefusal(shard, member, group);
-      if (deletes_claims && result.refusal.empty()) {
+      if (deletes_claims) {
         result.claims = claimsInUse(member);
         result.refusal = result.claims.empty() ? "it has no claim of its own"
                                                : deletionRefusal(shard, member, group);
@@ -119,6 +118,7 @@ Replacement judgeReplacement(const statefulgroup::Observed& observed, const kube
               "the group has no postRestart hook, so the new pod can be ready before it has the "
               "data; check that it has before you replace another member");
       }
+      if (result.refusal.empty()) result.refusal = memberRefusal(shard, member, group);
       const bool leads =
           std::any_of(group.spec.roles.begin(), group.spec.roles.end(), [&](const auto& role) {
             return !role.name.empty() && role.name == member.agent.role.role &&

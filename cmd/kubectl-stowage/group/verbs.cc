@@ -230,7 +230,31 @@ base::Status Verbs::requestReplacement(const kubeapi::StatefulGroup& group,
   return answer ? base::Status() : failed(name + " is not replaced", answer.error());
 }
 
-base::Result<std::string> Verbs::replace(const Options& options) {
+base::Status Verbs::lock(const kubeapi::StatefulGroup& group) {
+  // The lock of an interrupted command expires.
+  constexpr base::Duration kLifetime = std::chrono::minutes(2);
+  const base::WallTime now = clock_.wallNow();
+  const auto since = base::parseTime(
+      statefulgroup::valueAt(group.meta.annotations, statefulgroup::kReplaceAnnotation).view());
+  if (since && std::chrono::abs(now - *since) < kLifetime)
+    return {base::Code::kUnavailable, "another command is deleting claims of this group"};
+  const Json patch = {
+      {"metadata",
+       {{"resourceVersion", group.meta.resource_version},
+        {"annotations", {{statefulgroup::kReplaceAnnotation, base::formatTime(now)}}}}}};
+  const auto answer = api_.patch(groupPath(ns_, group.meta.name.str()),
+                                 k8sclient::PatchType::kMerge, patch.dump(), writeOptions(), {});
+  return answer ? base::Status() : failed("annotating the group", answer.error());
+}
+
+void Verbs::unlock(const kubeapi::StatefulGroup& group) {
+  const Json patch = {
+      {"metadata", {{"annotations", {{statefulgroup::kReplaceAnnotation, nullptr}}}}}};
+  static_cast<void>(api_.patch(groupPath(ns_, group.meta.name.str()), k8sclient::PatchType::kMerge,
+                               patch.dump(), writeOptions(), {}));
+}
+
+base::Result<std::string> Verbs::replace(const Options& options, int tries) {
   const std::string& name = options.name;
   const auto pod = reader_.pod(name);
   if (!pod) return base::fail(pod.error());
@@ -258,8 +282,15 @@ base::Result<std::string> Verbs::replace(const Options& options) {
   const kubeapi::StatefulGroup& group = *read->observed.group;
   // A claim stays deleted, so the API server must be willing to make all changes before the first.
   base::Status asked;
-  if (options.delete_claims) asked = requestReplacement(group, **pod, verdict.claims, true);
-  if (asked.ok()) asked = requestReplacement(group, **pod, verdict.claims, false);
+  if (options.delete_claims) {
+    asked = requestReplacement(group, **pod, verdict.claims, true);
+    if (!asked.ok()) return base::fail(asked);
+    asked = lock(group);
+    if (asked.code() == base::Code::kConflict && tries > 1) return replace(options, tries - 1);
+    if (!asked.ok()) return base::fail(asked.withPrefix(name + " is not replaced"));
+  }
+  asked = requestReplacement(group, **pod, verdict.claims, false);
+  if (options.delete_claims) unlock(group);
   if (!asked.ok()) return base::fail(asked);
   std::string text = fmt::format(
       "{}: the operator replaces the pod as soon as the shard can spare the member; {}: {}\n", name,

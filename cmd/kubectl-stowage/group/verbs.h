@@ -34,7 +34,12 @@ class Verbs {
   base::Status setField(const kubeapi::StatefulGroup& group, const std::string& field,
                         const std::string& value);
   base::Result<std::string> setPaused(const std::string& name, bool paused);
-  base::Result<std::string> replace(const Options& options);
+  // `tries` limits how often it starts again because the group has changed meanwhile.
+  base::Result<std::string> replace(const Options& options, int tries = 5);
+  // Keeps two commands from deleting claims of the group at the same time, because each would rely
+  // on the other's member. It fails with kConflict if the group has changed since it was read.
+  base::Status lock(const kubeapi::StatefulGroup& group);
+  void unlock(const kubeapi::StatefulGroup& group);
   base::Status requestReplacement(const kubeapi::StatefulGroup& group,
                                   const kubeapi::MemberPod& pod,
                                   const std::vector<kubeapi::PersistentVolumeClaimPtr>& claims,

@@ -3,6 +3,7 @@
 
 #include <future>
 
+#include "base/text.h"
 #include "cmd/kubectl-stowage/session.h"
 #include "testing/api/scripted_api_client.h"
 #include "unit/kubectl/kubectl_harness.h"
@@ -241,6 +242,34 @@ TEST_F(VerbsTest, ReplaceDeletesNoClaimIfTheApiServerWouldRefuseTheRequest) {
   ASSERT_THAT(api_.calls(), SizeIs(8));
   EXPECT_THAT(api_.calls().at(6).body, HasSubstr(R"("dryRun":["All"])"));
   EXPECT_THAT(lastCall().line(), HasSubstr("dryRun=All"));
+}
+
+TEST_F(VerbsTest, OnlyOneOfTwoConcurrentCommandsDeletesClaims) {
+  harness_.put(1, 3, testing::withClaims());
+  const auto answer_checks = [&](const std::string& group) {
+    api_.answer(pod("db-0-1"));
+    api_.answer(group);
+    for (const Resource resource :
+         {Resource::kPods, Resource::kRevisions, Resource::kBudgets, Resource::kClaims})
+      api_.answer(list(resource));
+    api_.answer("{}");
+    api_.answer("{}");
+  };
+  answer_checks(groupJson());
+  api_.fail(testing::apiError(409, "Conflict", "the object has been modified"));
+  Json locked = Json::parse(groupJson());
+  locked["metadata"]["annotations"]["stowage.dev/replace"] = base::formatTime(now());
+  answer_checks(locked.dump());
+  EXPECT_THAT(run(Verb::kReplace, "db-0-1", true), HasSubstr("another command is deleting claims"));
+  EXPECT_EQ(Json::parse(api_.calls().at(8).body)["metadata"]["resourceVersion"],
+            locked["metadata"]["resourceVersion"]);
+  EXPECT_THAT(lastCall().line(), HasSubstr("dryRun=All"));
+
+  harness_.clock.advance(std::chrono::minutes(2));
+  answer_checks(locked.dump());
+  for (int write = 0; write < 4; ++write) api_.answer("{}");
+  EXPECT_THAT(run(Verb::kReplace, "db-0-1", true), HasSubstr("Claim data-db-0-1 is deleted"));
+  EXPECT_THAT(lastCall().body, HasSubstr(R"("stowage.dev/replace":null)"));
 }
 
 TEST_F(VerbsTest, ReplaceReportsAFailedPatch) {
