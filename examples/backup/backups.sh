@@ -56,12 +56,13 @@ render() {
 find_claim() {
   cronjobs=$(kube get cronjobs -l stowage.dev/backup-of -o 'jsonpath={range .items[*]}{.metadata.name}
     {.metadata.labels.stowage\.dev/backup-of} {..volumes[?(@.name=="backups")]..claimName};{end}' | tr '\n;' ' \n')
-  [[ -z $chosen_claim ]] || { claim=$chosen_claim && return; }
   claim=$(awk -v name="${source:0:45}-backup" -v group="$source" '$1 == name && $2 == group {print $3}' <<< "$cronjobs")
-  claim=${claim:-$source-backups}
+  claim=${chosen_claim:-${claim:-$source-backups}}
+  # You may read any claim that you name, but two groups must not write to the same one.
+  [[ -z $chosen_claim || $step == schedule || $step == print ]] || return 0
   local other
   other=$(awk -v claim="$claim" -v group="$source" '$3 == claim && $2 != group {print $1 " writes the dumps of the group " $2}' <<< "$cronjobs")
-  [[ -z $other ]] || die "the CronJob $other to the claim $claim. See \"Upgrade from 0.7.0\" in docs/guides/backups.md."
+  [[ -z $other ]] || die "the CronJob $other to the claim $claim. Name another claim with --claim, or see \"Upgrade from 0.7.0\" in docs/guides/backups.md."
 }
 
 find_existing_claim() {
@@ -115,12 +116,17 @@ finish_job() {
   kube delete "job/$1" --cascade=foreground
 }
 
+require_system() {
+  local found
+  found=$(kube get "statefulgroup/$group" "$@" -o 'jsonpath={.spec.template.spec.containers[0].name}')
+  [[ $found == "$system" || ! $found =~ $systems ]] || die "the group $group runs $found, not $system"
+}
+
 # Sets $manifest. The CronJob gets the Secret that the group itself uses.
 render_cronjob() {
-  local found place patch
+  local place patch
   find_claim
-  found=$(kube get "statefulgroup/$group" -o 'jsonpath={.spec.template.spec.containers[0].name}')
-  [[ $found == "$system" || ! $found =~ $systems ]] || die "the group $group runs $found, not $system"
+  require_system
   case $system in
     etcd) place='volumes[?(@.name=="tls")].secret.secretName' ;;
     valkey) place='containers[0].env[?(@.name=="VALKEYCLI_AUTH")].valueFrom.secretKeyRef.name' ;;
@@ -174,6 +180,7 @@ set_suspend() {
 
 delete_group() {
   local volumes volume
+  require_system --ignore-not-found
   find_existing_claim
   volumes=$(kube get pvc -l "stowage.dev/group=$group" -o 'jsonpath={.items[*].spec.volumeName}')
   for volume in $volumes; do retain "$volume"; done

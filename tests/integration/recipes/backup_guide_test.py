@@ -101,6 +101,8 @@ class BackupGuide(unittest.TestCase):
 
         other.set(ARCHIVE=guide.archive())
         other.refuse("Copy dumps into a cluster", "the archive has the dumps of the group etcd")
+        other.refuse("Schedule backups", "writes the dumps of the group etcd", "--claim etcd-backups")
+        guide.follow("Stop backups")
         other.follow("Schedule backups", options="--claim etcd-backups")
         other.refuse("Take a backup now", "the claim has the dumps of the group etcd, not of other")
         other.follow("Schedule backups", options="--claim other-backups")
@@ -125,7 +127,8 @@ class BackupGuide(unittest.TestCase):
         guide.refuse("Suspend backups", "has no CronJob")
         guide.follow("Stop backups")
         guide.set(SYSTEM="valkey")
-        guide.refuse("Schedule backups", "runs etcd, not valkey")
+        for heading in ("Schedule backups", "Delete a damaged group"):
+            guide.refuse(heading, "runs etcd, not valkey")
         headings = re.findall(r"^## (.*)\n(?:(?!## ).*\n)*?<!-- run by", PAGE.read_text(), re.MULTILINE)
         self.assertIn("Delete a damaged group", headings)
         for heading, variable in itertools.product(headings, ("SYSTEM", "NS", "GROUP")):
