@@ -116,7 +116,7 @@ struct MemberAgent {
   bool keeps_label = false;
   std::optional<SwitchoverRecord> switchover;
   std::optional<HookCall> last_hook;  // as recorded on the pod
-  // A `leave` about this member may be running until then, in its own agent or in a peer's.
+  // The agent may be running a `leave` until then, about its own member or about a peer.
   std::optional<WallTime> leave_runs_until;
   // The member leads, and its agent cannot switch over until removeShard has ended.
   bool cannot_hand_over = false;

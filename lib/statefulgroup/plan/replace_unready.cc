@@ -122,7 +122,7 @@ Outcome replaceUnreadyPods(PlanDraft& draft) {
   for (const Member* one : inUpdateOrder(draft.shard, draft.spec)) {
     const Member& member = *one;
     if (member.phase != MemberPhase::kStarting || !member.wanted) continue;
-    // A member that is wanted again may be unready because it is still handing its data over.
+    // The member may be unready because it is still handing its data over, or removing a peer.
     if (awaitsLeave(draft, member)) continue;
     const bool outdated =
         member.outdated() && draft.spec.update_strategy.type != UpdateType::kOnDelete;

@@ -1,8 +1,8 @@
 #include "statefulgroup/plan/running_leave.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
-#include <utility>
 
 #include "statefulgroup/plan/hook_order.h"
 #include "statefulgroup/plan/scale_in.h"
@@ -13,21 +13,18 @@ using kubeapi::group::Spec;
 
 namespace {
 
-// Returns the latest `leave` about `subject` that this operator has sent to the shard, if any.
-std::pair<const Member*, const HookCall*> lastLeaveOf(const std::string& subject,
-                                                      const ShardView& shard,
-                                                      const GroupCalls& calls) {
-  std::pair<const Member*, const HookCall*> last;
-  for (const Member& agent : shard.members) {
-    const auto known = calls.members.find(agent.replica);
-    if (known == calls.members.end()) continue;
-    for (const HookCall& call : known->second.calls) {
-      if (call.verb == HookVerb::kLeave && call.runs_until && call.subject == subject &&
-          (last.second == nullptr || call.runs_until > last.second->runs_until))
-        last = {&agent, &call};
-    }
+// Returns until when this operator's calls show that the agent may be running a `leave` about
+// `subject`, or nullopt if it has sent none.
+std::optional<WallTime> knownEndOfLeave(const Member& agent, const std::string& subject,
+                                        const GroupCalls& calls) {
+  std::optional<WallTime> until;
+  const auto known = calls.members.find(agent.replica);
+  if (known == calls.members.end()) return until;
+  for (const HookCall& call : known->second.calls) {
+    if (call.verb == HookVerb::kLeave && call.subject == subject)
+      until = std::max(until, call.runs_until);
   }
-  return last;
+  return until;
 }
 
 // Returns the member to which an earlier operator has sent the `leave`, as far as the pods show.
@@ -72,16 +69,20 @@ void findRunningLeaves(std::vector<ShardView>& shards, const Observed& observed,
     for (Member& member : shard.members) {
       if (!leavesSince(member, spec)) continue;
       const std::string subject = Names(*observed.group).pod(member.replica);
-      auto [agent, call] = lastLeaveOf(subject, shard, calls);
-      if (agent == nullptr) agent = recordedAgentOf(member, subject, shard);
-      if (agent == nullptr || !hasUndeletedPod(*agent) || agent->phase == MemberPhase::kPending ||
-          !mayBeRunning(*agent, HookVerb::kLeave, now))
-        continue;
-      const WallTime until = call != nullptr
-                                 ? *call->runs_until
-                                 : observed.operated_since.value_or(WallTime()) +
-                                       membershipHookLimit(*agent->pod, HookVerb::kLeave, spec);
-      if (until > now) member.agent.leave_runs_until = until;
+      for (Member& agent : shard.members) {
+        if (!hasUndeletedPod(agent) || agent.phase == MemberPhase::kPending ||
+            !mayBeRunning(agent, HookVerb::kLeave, now))
+          continue;
+        std::optional<WallTime> until = knownEndOfLeave(agent, subject, calls);
+        if (!until && &agent == recordedAgentOf(member, subject, shard) &&
+            std::ranges::none_of(shard.members, [&](const Member& any) {
+              return knownEndOfLeave(any, subject, calls).has_value();
+            }))
+          until = observed.operated_since.value_or(WallTime()) +
+                  membershipHookLimit(*agent.pod, HookVerb::kLeave, spec);
+        if (until > now)
+          agent.agent.leave_runs_until = std::max(agent.agent.leave_runs_until, until);
+      }
     }
   }
 }

@@ -14,7 +14,7 @@ base::Duration membershipTimeoutOf(const kubeapi::group::Spec& spec);
 // Returns when agents were first asked to remove the member, or nullopt if they were not.
 std::optional<WallTime> leavesSince(const Member& member, const kubeapi::group::Spec& spec);
 
-// Returns whether a `leave` about the member may be running, and asks for a reconcile at its end.
+// Returns whether the member's agent may be running a `leave`, and asks for a reconcile at its end.
 bool awaitsLeave(PlanDraft& draft, const Member& member);
 
 }  // namespace stowage::statefulgroup

@@ -134,7 +134,9 @@ std::optional<ActionResult> MemberHooks::retry(const HookGoal& goal) {
                                        : spec.membership.timeout_seconds);
   const HookCall* sent = context_.memory.hooks.find(last.agent->replica, call.verb, call.id);
   // A command that has not failed yet has its own timeout, which may be much longer.
-  if (sent != nullptr && sent->runs_until > context_.now && !call.refused_since)
+  if (sent != nullptr && sent->phase == HookCall::Phase::kRunning &&
+      sent->runs_until > context_.now && !call.refused_since &&
+      call.timeout == HookCall::Timeout::kNotReported)
     timeout = std::chrono::ceil<std::chrono::seconds>(
         membershipHookLimit(*last.agent->pod, last.call.verb, spec));
   ActionResult result = calls_.applyTimeout(

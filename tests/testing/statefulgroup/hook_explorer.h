@@ -36,7 +36,7 @@ enum class HookFault : std::uint8_t {
   kLostPod,
   // The remaining faults last.
   kSlowHooks,
-  kLongLeave,  // A `leave` does not end, and its member is unready meanwhile.
+  kLongLeave,  // A `leave` does not end, and the pod that runs it is unready meanwhile.
   kFailingHooks,
   kLostAnswers,
   kRefusedRecord,   // A policy refuses pods with the annotation stowage.dev/last-hook.

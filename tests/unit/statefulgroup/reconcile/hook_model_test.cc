@@ -28,6 +28,9 @@ class HookModel : public ::testing::Test {
             {kSlowHooks, "the hook is running"},
             {kSlowHooks, "removeShard of"},
             {kLongLeave, "the hook is running"},
+            {kLongLeave, "is not ready"},
+            {kLongLeave, "too few available members"},
+            {kLongLeave, "(timed out)"},
             {kUnreachableNode, "(timed out)"},
             {kUnreachableNode, "does not answer"},
             {kUnreachableNode, "is not ready"},
@@ -47,7 +50,7 @@ class HookModel : public ::testing::Test {
       depth = std::atoi(all);
       faults = {kRevert,         kRestart,         kCrash,        kLostAnswer,  kFastHook,
                 kLostPod,        kSlowHooks,       kFailingHooks, kLostAnswers, kRefusedRecord,
-                kRefusedPatches, kUnreachableNode, kDrain,        kUnreadyPod, kLongLeave};
+                kRefusedPatches, kUnreachableNode, kDrain,        kUnreadyPod,  kLongLeave};
     }
     HookExplorer explorer(story, std::move(faults), waits());
     EXPECT_EQ(explorer.explore(depth), "");
@@ -90,6 +93,8 @@ TEST_F(HookModel, ALeaveEndsAlthoughItsMemberBecomesUnreadyOrTheOperatorRestarts
 TEST_F(HookModel, AnUpdateWaitsForASlowLeave) {
   Json edit = withImage("example.test/db:2");
   edit["replicas"] = 2;
+  // The search lets about ten minutes pass, which must fall into a turn of the update.
+  edit["membership"]["timeoutSeconds"] = 400;
   explore({three_without_gate_, edit}, {kSlowHooks, kRestart}, 2, 120);
 }
 

@@ -122,11 +122,12 @@ TEST_F(SlowLeave, IsNotCutShortByAnUpdateOrATimeoutAfterARevert) {
   EXPECT_THAT(takeRemovals(), Contains("db-0-3"));
 }
 
-// Three members with stowage-agent are scaled to two and get a new image. `leave` takes 20 minutes.
+// Five members with stowage-agent are scaled to four and get a new image. `leave` takes 20
+// minutes.
 class LongLeave : public ::testing::Test, protected GroupWithAgents {
  protected:
   LongLeave() {
-    spec.merge_patch({{"shards", 1}, {"replicas", 3}});
+    spec.merge_patch({{"shards", 1}, {"replicas", 5}});
     apply();
     runFor(15);
     agents.outcome = [this](const HookRequest& request) {
@@ -135,7 +136,7 @@ class LongLeave : public ::testing::Test, protected GroupWithAgents {
                  : SimulatedAgents::Outcome{};
     };
     spec.merge_patch(withImage("example.test/db:2"));
-    spec["replicas"] = 2;
+    spec["replicas"] = 4;
     apply();
   }
 
@@ -145,21 +146,43 @@ class LongLeave : public ::testing::Test, protected GroupWithAgents {
 TEST_F(LongLeave, EndsBeforeTheOtherMembersAreUpdatedAndIsNotCalledTimedOut) {
   runFor(1190);
   EXPECT_THAT(takeRemovals(), IsEmpty());
-  EXPECT_EQ(reason(), "leave of db-0-2: the hook is running");
+  EXPECT_EQ(reason(), "leave of db-0-4: the hook is running");
   EXPECT_THAT(events.lines, Not(Contains(HasSubstr("MembershipFailed"))));
   runFor(60);
-  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-4", "db-0-3", "db-0-2", "db-0-1", "db-0-0"));
 }
 
 TEST_F(LongLeave, OfAPeerEndsBeforeTheOtherMembersAreUpdated) {
+  // Unlike a primary with replicas, a quorum of five can spare a second member.
+  spec["consensus"]["type"] = "Quorum";
+  apply();
   runFor(10);
-  asAnotherClient([&] { cluster.remove({statefulgroup::Resource::kPods, "ns", "db-0-2"}, {}); });
+  asAnotherClient([&] { cluster.remove({statefulgroup::Resource::kPods, "ns", "db-0-4"}, {}); });
   runFor(600);
   restart();
   runFor(580);
   EXPECT_THAT(takeRemovals(), IsEmpty());
   runFor(120);
-  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1", "db-0-0"));
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-3", "db-0-2", "db-0-1", "db-0-0"));
+}
+
+TEST_F(LongLeave, OfAPeerIsNotCutShortIfThatPeerBecomesUnready) {
+  runFor(10);
+  asAnotherClient([&] { cluster.remove({statefulgroup::Resource::kPods, "ns", "db-0-4"}, {}); });
+  runFor(10);
+  const std::string peer = agents.agentOfRunningLeave("db-0-4");
+  ASSERT_THAT(peer, Not(IsEmpty()));
+  unready = {peer};
+  runFor(300);
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+}
+
+TEST_F(LongLeave, OfAPeerStaysTimedOutWhileItRunsAgainAfterAFailure) {
+  succeeds_ = false;
+  runFor(10);
+  asAnotherClient([&] { cluster.remove({statefulgroup::Resource::kPods, "ns", "db-0-4"}, {}); });
+  runFor(1300);
+  EXPECT_THAT(status().dump(), HasSubstr("(timed out)"));
 }
 
 TEST_F(LongLeave, GivesTheUpdateATurnOnceItHasFailed) {
@@ -167,7 +190,7 @@ TEST_F(LongLeave, GivesTheUpdateATurnOnceItHasFailed) {
   runFor(1190);
   EXPECT_THAT(takeRemovals(), IsEmpty());
   runFor(120);
-  EXPECT_THAT(takeRemovals(), Contains("db-0-1"));
+  EXPECT_THAT(takeRemovals(), Contains("db-0-3"));
 }
 
 }  // namespace
