@@ -31,9 +31,10 @@ constexpr std::array<seconds, 5> kPauses = {seconds(5), seconds(30), seconds(60)
 constexpr int kMaxStepsOfRun = 300;
 
 constexpr std::array<const char*, 15> kFaultNames = {
-    "revert",          "restart",          "crash",         "lost answer",  "fast hook",
-    "lost pod",        "slow hooks", "long leave",       "failing hooks", "lost answers", "refused record",
-    "refused patches", "unreachable node", "drain",         "unready pod"};
+    "revert",           "restart",      "crash",          "lost answer",
+    "fast hook",        "lost pod",     "slow hooks",     "long leave",
+    "failing hooks",    "lost answers", "refused record", "refused patches",
+    "unreachable node", "drain",        "unready pod"};
 
 std::string refuseRecord(const Json& pod) {
   const bool has_record = !textAt(pod, "/metadata/annotations/stowage.dev~1last-hook").empty();
@@ -77,9 +78,10 @@ HookExplorer::HookExplorer(const Story& story, std::vector<HookFault> faults,
 // Checks I8 and I14 against the simulated application, which InvariantChecker does not know.
 void HookExplorer::checkRemoval(const std::string& pod) {
   agents.update();
+  const bool may_receive = cluster.serves(pod) && agents.members.contains(pod);
   // An agent that stays silent cannot be told from one that has stopped.
   if (const std::string agent = agents.agentOfRunningLeave(pod);
-      !agent.empty() && !lasts(HookFault::kLostAnswers) && (agent == pod || cluster.serves(pod)))
+      !agent.empty() && !lasts(HookFault::kLostAnswers) && (agent == pod || may_receive))
     fail(pod + " is removed while a leave is running in " + agent);
   const Json& wanted = course_.is_reverted ? before_ : edited_;
   const std::string shard = pod.substr(0, pod.rfind('-') + 1);
