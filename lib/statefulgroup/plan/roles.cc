@@ -158,7 +158,8 @@ const Member* candidateFor(const ShardView& shard, Replica replica) {
 bool needsCandidate(const ShardView& shard, const Member& leader) {
   // A member that is unavailable now may be back by the time that the database chooses.
   const auto goes_soon = [](const Member* member) {
-    return member->voter && !isTerminating(*member) && (member->node.isDraining() || !member->wanted);
+    return member->voter && !isTerminating(*member) &&
+           (member->node.isDraining() || !member->wanted);
   };
   const Member* candidate = candidateFor(shard, leader.replica);
   return !isTerminating(leader) && candidate != nullptr && !goes_soon(candidate) &&

@@ -17,7 +17,8 @@ namespace {
 std::pair<std::string, int> placeOf(const std::string& pod) {
   const auto last = pod.rfind('-');
   const auto before = pod.rfind('-', last - 1);
-  const std::string shard = before == std::string::npos ? "0" : pod.substr(before + 1, last - before - 1);
+  const std::string shard =
+      before == std::string::npos ? "0" : pod.substr(before + 1, last - before - 1);
   return {shard, std::stoi(pod.substr(last + 1))};
 }
 

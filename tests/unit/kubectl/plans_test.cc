@@ -191,7 +191,8 @@ TEST_F(ReplacementTest, DeletesOnlyTheMembersOwnClaimsAndOnlyOnRequest) {
   harness_.put(1, 3);
   EXPECT_EQ(judge("db-0-1", true).refusal, "it has no claim of its own");
   harness_.asAnotherClient([&] {
-    harness_.cluster.create({statefulgroup::Resource::kClaims, "ns", "dumps"}, R"({"metadata": {}})", statefulgroup::DryRun::kNo);
+    harness_.cluster.create({statefulgroup::Resource::kClaims, "ns", "dumps"},
+                            R"({"metadata": {}})", statefulgroup::DryRun::kNo);
   });
   Json more = testing::withClaims();
   more["template"]["spec"]["volumes"][0] = {{"name", "dumps"},
