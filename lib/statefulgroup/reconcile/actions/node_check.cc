@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "conventions/node_labels.h"
 #include "kubeapi/node_rules.h"
 #include "kubeapi/well_known_labels.h"
 #include "statefulgroup/reconcile/live_objects.h"
@@ -19,14 +20,27 @@ struct ForbiddenDomain {
   std::string reason;
 };
 
+bool excludesZone(const kubeapi::PodSpec& next, const kubeapi::Labels& node) {
+  const Symbol* wanted = next.node_selector.find(conventions::kZoneLabel);
+  if (wanted != nullptr && *wanted != valueAt(node, conventions::kZoneLabel)) return true;
+  const auto refuses = [&](const kubeapi::SelectorRequirement& one) {
+    return one.key.view() == conventions::kZoneLabel && !kubeapi::matches(one, node);
+  };
+  return next.affinity.node_required &&
+         std::ranges::all_of(next.affinity.node_required->terms, [&](const auto& term) {
+           return std::ranges::any_of(term.match_expressions, refuses);
+         });
+}
+
 std::vector<ForbiddenDomain> forbiddenDomains(const Observed& observed,
                                               const kubeapi::MemberPod& pod,
                                               const kubeapi::Labels& node,
                                               const kubeapi::PodSpec& next) {
   std::vector<ForbiddenDomain> found;
   if (!kubeapi::selectsNode(next.node_selector, next.affinity.node_required, node, pod.node_name))
-    found.push_back({Symbol(kubeapi::kHostnameLabel),
-                     "which the template's nodeSelector or node affinity excludes"});
+    found.push_back(
+        {Symbol(excludesZone(next, node) ? conventions::kZoneLabel : kubeapi::kHostnameLabel),
+         "which the template's nodeSelector or node affinity excludes"});
   for (const auto& term : next.affinity.pod_anti_affinity.required) {
     const Symbol* domain = node.find(term.topology_key);
     if (domain == nullptr || !term.match_label_keys.empty() || !term.mismatch_label_keys.empty())
@@ -48,12 +62,13 @@ std::vector<ForbiddenDomain> forbiddenDomains(const Observed& observed,
   return found;
 }
 
-// Drivers of local volumes use labels of their own, whose value is the node's name.
-bool staysInDomain(const kubeapi::PersistentVolume& volume, const Symbol& key,
+// Drivers use labels of their own, whose value is the name of the node or of its zone.
+bool staysInDomain(const kubeapi::PersistentVolume& volume, const Symbol* domain,
                    const kubeapi::MemberPod& pod) {
   const auto is_tie = [&](const kubeapi::SelectorRequirement& one) {
     return one.op == kubeapi::SelectorOperator::kIn && one.values.size() == 1 &&
-           (one.key == key || one.key == kubeapi::kHostnameLabel || one.values[0] == pod.node_name);
+           (one.key == kubeapi::kHostnameLabel || one.values[0] == pod.node_name ||
+            (domain != nullptr && one.values[0] == *domain));
   };
   return volume.node_affinity &&
          std::ranges::all_of(volume.node_affinity->terms, [&](const auto& term) {
@@ -77,7 +92,7 @@ std::string nodeObstacle(const ActionContext& context, const kubeapi::MemberPod&
     const auto volume = decode<kubeapi::PersistentVolume>(
         context.writes.get(Resource::kVolumes, claim->volume_name.str()));
     for (const ForbiddenDomain& domain : forbidden) {
-      if (volume != nullptr && staysInDomain(*volume, domain.key, pod))
+      if (volume != nullptr && staysInDomain(*volume, node->second.labels.find(domain.key), pod))
         return fmt::format("the volume of claim {} ties it to the {} of node {}, {}",
                            claim->meta.name.view(), domain.key.view(), pod.node_name.view(),
                            domain.reason);

@@ -15,6 +15,8 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::SizeIs;
 
+constexpr const char* kZone = "topology.kubernetes.io/zone";
+
 class KeptData : public GroupTest {
  protected:
   KeptData() { mount({"data"}); }
@@ -72,10 +74,10 @@ class KeptData : public GroupTest {
       const std::string pod = "db-0-" + std::to_string(i);
       kubeapi::Labels& labels = view.nodes[base::Symbol("node-of-" + pod)].labels;
       labels.set("kubernetes.io/hostname", base::Symbol(hosts[i]));
-      labels.set("zone", "a");
+      labels.set(kZone, "a");
       const Json term = {{"key", key},
                          {"operator", "In"},
-                         {"values", Json::array({key == "zone" ? "a" : hosts[i]})}};
+                         {"values", Json::array({key.ends_with("zone") ? "a" : hosts[i]})}};
       Json volume = {{"metadata", {{"name", "pv-" + pod}}}};
       volume["spec"]["nodeAffinity"]["required"]["nodeSelectorTerms"][0]["matchExpressions"][0] =
           term;
@@ -256,7 +258,7 @@ TEST_F(KeptData, MembersWithLocalVolumesOnOneNodeKeepTheirPodsUntilTheTopologyAl
 
 TEST_F(KeptData, MembersOnOneNodeAreUpdatedIfTheirVolumesCanMoveWithinTheZone) {
   put(spec_);
-  tieVolumes("zone", {"n1", "n1", "n2"});
+  tieVolumes(kZone, {"n1", "n1", "n2"});
   container()["image"] = "example.test/db:2";
   expectRollout();
 }
@@ -268,6 +270,33 @@ TEST_F(KeptData, ANodeSelectorDoesNotTakeAMemberFromItsLocalVolume) {
   put(spec_);
   EXPECT_THAT(takeRemovals(), IsEmpty());
   EXPECT_THAT(message("Progressing"), HasSubstr("nodeSelector"));
+}
+
+TEST_F(KeptData, ANodeSelectorDoesNotTakeAMemberFromTheZoneOfItsVolume) {
+  put(spec_);
+  tieVolumes(kZone, {"n1", "n2", "n3"});
+  spec_["template"]["spec"]["nodeSelector"] = {{kZone, "b"}};
+  put(spec_);
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  EXPECT_THAT(message("Progressing"), AllOf(HasSubstr("nodeSelector"), HasSubstr(kZone)));
+  spec_["template"]["spec"]["nodeSelector"] = {{kZone, "a"}, {"pool", "new"}};
+  expectRollout();
+}
+
+TEST_F(KeptData, ANodeAffinityDoesNotTakeAMemberFromTheZoneThatItsDriverNames) {
+  put(spec_);
+  tieVolumes("topology.gke.io/zone", {"n1", "n2", "n3"});
+  const auto term = [](const char* key, const char* value) {
+    const Json one = {{"key", key}, {"operator", "In"}, {"values", Json::array({value})}};
+    return Json{{"matchExpressions", Json::array({one})}};
+  };
+  Json& terms = spec_["template"]["spec"]["affinity"]["nodeAffinity"]
+                     ["requiredDuringSchedulingIgnoredDuringExecution"]["nodeSelectorTerms"];
+  terms.push_back(term(kZone, "b"));
+  put(spec_);
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  terms.push_back(term("pool", "new"));
+  expectRollout();
 }
 
 }  // namespace
