@@ -342,7 +342,7 @@ void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot
   if (jobs_will_wait)
     finding.text +=
         ". Routed jobs will not preempt these placeholders, and other pods that do can fail with "
-        "OutOfcpu";
+        "OutOfcpu (docs/guides/two-schedulers.md#preemption)";
   out.push_back(std::move(finding));
 }
 

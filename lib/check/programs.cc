@@ -193,6 +193,11 @@ void checkCrd(const CheckInput& input, std::vector<CheckFinding>& out) {
                    definition.established ? "the StatefulGroup CRD does not serve v1alpha1"
                                           : "the StatefulGroup CRD is not established",
                    apply});
+  } else if (!has_operator && !input.programs_unread) {
+    out.push_back({Severity::kNote, "definition",
+                   "StatefulGroups are defined, but no operator of Stowage's chart was found",
+                   "without an operator, a lost or evicted member does not return. List the groups "
+                   "with kubectl get statefulgroups -A"});
   } else {
     out.push_back({Severity::kGood, "definition", "StatefulGroups are defined", ""});
   }

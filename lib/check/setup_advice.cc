@@ -261,7 +261,7 @@ class SetupAdvisor {
     ends_dry_run_ = values_.empty() && current_.ready > 0;
     setUnless(!ends_dry_run_, "scheduler.config.rebalancing.mode=Enabled");
     if (ends_dry_run_) return;
-    note("setup-dry-run", "in mode DryRun, the rebalancer moves no pods",
+    note("setup-dry-run", "the rebalancer should start in mode DryRun, which moves no pods",
          "see its plan with kubectl stowage rebalance. If you agree with it, set "
          "scheduler.config.rebalancing.mode to Enabled");
   }

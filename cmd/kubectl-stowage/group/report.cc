@@ -12,6 +12,7 @@
 #include "cmd/kubectl-stowage/cluster_messages.h"
 #include "cmd/kubectl-stowage/table.h"
 #include "statefulgroup/plan/budgets.h"
+#include "statefulgroup/plan/desired.h"
 #include "statefulgroup/plan/group_plan.h"
 #include "statefulgroup/status/flights.h"
 #include "statefulgroup/status/needed_voters.h"
@@ -75,6 +76,9 @@ std::string noteOf(const Member& member, const kubeapi::StatefulGroup& group, ba
   std::vector<std::string> parts;
   if (!member.wanted) parts.emplace_back("not wanted any more");
   if (member.replacement_asked) parts.emplace_back("a new pod was requested");
+  if (member.wanted && member.revisions.pod != group.status.update_revision &&
+      statefulgroup::isHeld(group.spec, member.replica))
+    parts.emplace_back("not updated, because it is below the partition");
   if (member.operation) parts.push_back(describeOperation(member, now));
   if (member.orphan) parts.emplace_back("without an owner");
   if (member.available() && member.agent.behind) parts.emplace_back("has not caught up");

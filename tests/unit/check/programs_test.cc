@@ -37,6 +37,13 @@ TEST_F(CheckTest, ReportsAMissingStatefulGroupCrd) {
   EXPECT_FALSE(anyWrong(run()));
 }
 
+TEST_F(CheckTest, SaysThatGroupsHaveNoOperatorAfterAnUninstall) {
+  const auto is_without_operator = ::testing::HasSubstr("no operator of Stowage's chart");
+  EXPECT_THAT(checkText(run()), ::testing::Not(is_without_operator));
+  input_.programs.clear();
+  EXPECT_THAT(checkText(run()), is_without_operator);
+}
+
 TEST_F(CheckTest, ReportsVersionsThatDoNotMatch) {
   input_.server_minor = 33;
   EXPECT_EQ(run().front().text, "Kubernetes 1.33 is too old for Stowage");

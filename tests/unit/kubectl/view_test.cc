@@ -138,6 +138,18 @@ TEST_F(StatusTest, AMemberThatHasNotCaughtUpIsNotAvailable) {
   EXPECT_EQ(shard.members.at(2).note, "has not caught up");
 }
 
+TEST_F(StatusTest, SaysWhichMembersAPartitionKeepsAtTheirRevision) {
+  auto spec = testing::groupSpec(1, 3);
+  spec["updateStrategy"]["rollingUpdate"]["partition"] = 2;
+  harness_.put(spec);
+  EXPECT_EQ(reportOf(observed(), now()).shards.at(0).members.at(1).note, "");
+  spec["template"]["spec"]["containers"][0]["image"] = "example.test/db:2";
+  harness_.put(spec);
+  const ShardReport shard = reportOf(observed(), now()).shards.at(0);
+  EXPECT_THAT(shard.members.at(1).note, HasSubstr("below the partition"));
+  EXPECT_EQ(shard.members.at(2).note, "");
+}
+
 TEST_F(StatusTest, ControlCharactersInNamesAreStripped) {
   harness_.put(1, 3);
   GroupReport report = reportOf(observed(), now());
