@@ -17,6 +17,7 @@
 #include "statefulgroup/reconcile/revision_control.h"
 #include "statefulgroup/reconcile/statefulset_conflict.h"
 #include "statefulgroup/reconcile/status_writer.h"
+#include "statefulgroup/reconcile/steering/hold.h"
 #include "statefulgroup/reconcile/steering/reconcile_steered.h"
 #include "statefulgroup/reconcile/sync_check.h"
 
@@ -65,6 +66,10 @@ bool confirmStop(const GroupContext& context, const GroupPlan& plan, ResultBuild
 
 // The operator cannot read the spec: members and their PodDisruptionBudgets stay as they are.
 ReconcileResult reconcileUnreadable(const GroupContext& context, ResultBuilder& result) {
+  // A group loses `podOwner` if the CRD is rolled back. Nobody would update the pods that it holds.
+  for (const auto& pod : context.observed.pods) {
+    if (!context.group.spec.steers() && hasHoldLabel(*pod)) releaseMember(context, *pod, result);
+  }
   ClaimOwnership(context, result).sync();
   writeStatusOfUnreadable(context, result);
   return result.result();

@@ -132,10 +132,13 @@ void InvariantChecker::judge(const std::string& verb, const SimulatedCluster::Ke
     if (!beside_another_) violated("I4 " + verb + " without a group");
     return;
   }
-  if (textAt(*group, "/spec/podOwner") == "StatefulSet")
+  const Json* target = before.find(object.first, object.second);
+  // A pod stays held if its group loses `podOwner` in a rollback of the CRD.
+  const bool is_held =
+      target != nullptr && textAt(*target, "/metadata/labels/stowage.dev~1steered-by") == group_;
+  if (is_held || textAt(*group, "/spec/podOwner") == "StatefulSet")
     return judgeSteered({verb, object, body, before, caches_.objects()});
   noteUnwantedShards(*group);
-  const Json* target = before.find(object.first, object.second);
   const auto seen = caches_.objects().find({Resource::kGroups, group_});
   const auto is = [&](const char* place, const std::string& value) {
     return textAt(*group, place) == value ||

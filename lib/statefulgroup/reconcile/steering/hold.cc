@@ -18,10 +18,6 @@ constexpr base::Duration kPatienceWithBudgets = std::chrono::minutes(1);
 // One such deletion is more likely a person's.
 constexpr std::size_t kDeletionsOfBypass = 2;
 
-bool hasHoldLabel(const kubeapi::MemberPod& pod) {
-  return pod.meta.labels.find(kSteeredByLabel) != nullptr;
-}
-
 bool labelMember(const GroupContext& context, const kubeapi::MemberPod& pod, Replica replica,
                  bool holds, ResultBuilder& result) {
   if (isLabelled(pod.meta, context.group) && hasHoldLabel(pod) == holds) return false;
@@ -77,7 +73,27 @@ bool isBypassed(const GroupContext& context) {
   return deleted.size() >= kDeletionsOfBypass;
 }
 
+std::string releasePatch(const kubeapi::MemberPod& pod) {
+  Json metadata;
+  for (const std::string_view key :
+       {kGroupLabel, kGroupUidLabel, kShardLabel, kOrdinalLabel, kSteeredByLabel})
+    metadata["labels"][std::string(key)] = nullptr;
+  if (pod.meta.annotations.find(kTermAnnotation) != nullptr)
+    metadata["labels"][std::string(kRoleLabel)] = nullptr;
+  for (const std::string_view key :
+       {kTermAnnotation, kOperationAnnotation, kReplaceAnnotation, kCaughtUpAnnotation,
+        kCaughtUpRunAnnotation, kSwitchoverAnnotation, kSwitchoverToAnnotation, kProblemAnnotation,
+        kRequestAnnotation})
+    metadata["annotations"][std::string(key)] = nullptr;
+  metadata["uid"] = pod.meta.uid.view();
+  return toText({{"metadata", std::move(metadata)}});
+}
+
 }  // namespace
+
+bool hasHoldLabel(const kubeapi::MemberPod& pod) {
+  return pod.meta.labels.find(kSteeredByLabel) != nullptr;
+}
 
 bool syncMemberLabels(const GroupContext& context, ResultBuilder& result) {
   // The pods of a StatefulSet that its chart recreates stay held meanwhile.
@@ -128,20 +144,13 @@ void checkHold(const GroupContext& context, Steering& steering, ResultBuilder& r
   }
 }
 
-std::string releasePatch(const kubeapi::MemberPod& pod) {
-  Json metadata;
-  for (const std::string_view key :
-       {kGroupLabel, kGroupUidLabel, kShardLabel, kOrdinalLabel, kSteeredByLabel})
-    metadata["labels"][std::string(key)] = nullptr;
-  if (pod.meta.annotations.find(kTermAnnotation) != nullptr)
-    metadata["labels"][std::string(kRoleLabel)] = nullptr;
-  for (const std::string_view key :
-       {kTermAnnotation, kOperationAnnotation, kReplaceAnnotation, kCaughtUpAnnotation,
-        kCaughtUpRunAnnotation, kSwitchoverAnnotation, kSwitchoverToAnnotation, kProblemAnnotation,
-        kRequestAnnotation})
-    metadata["annotations"][std::string(key)] = nullptr;
-  metadata["uid"] = pod.meta.uid.view();
-  return toText({{"metadata", std::move(metadata)}});
+bool releaseMember(const GroupContext& context, const kubeapi::MemberPod& pod,
+                   ResultBuilder& result) {
+  const std::string name = pod.meta.name.str();
+  const Answer answer =
+      context.writes.giveAway(Resource::kPods, name, {pod.meta.uid, {}}, releasePatch(pod));
+  if (readFailed(answer)) result.fail(answer, "releasing pod " + name);
+  return !readFailed(answer);
 }
 
 Answer releaseAbandonedPods(ObjectApi& api, const ObjectName& group,

@@ -22,9 +22,12 @@ void checkBudgets(const GroupContext& context, Steering& steering, ResultBuilder
 // the pods itself, and both together could stop two members at once.
 void checkHold(const GroupContext& context, Steering& steering, ResultBuilder& result);
 
-// Returns a merge patch that removes all that the operator has written on a member's pod. The role
-// label stays unless the operator has set it.
-std::string releasePatch(const kubeapi::MemberPod& pod);
+bool hasHoldLabel(const kubeapi::MemberPod& pod);
+
+// Removes all that the operator has written on a member's pod, and returns whether that succeeded.
+// The role label stays unless the operator has set it.
+bool releaseMember(const GroupContext& context, const kubeapi::MemberPod& pod,
+                   ResultBuilder& result);
 
 // Releases the held pods of a group that no longer exists, as after the removal of its finalizer by
 // force. Returns the first failure.

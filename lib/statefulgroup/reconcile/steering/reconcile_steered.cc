@@ -51,15 +51,8 @@ ReconcileResult giveBack(const GroupContext& context, ResultBuilder& result) {
   context.ports.sync_records.forget(context.writes.group());
   bool is_done = removePartition(context, result);
   for (const auto& pod : context.observed.pods) {
-    if (isHooksPod(pod->meta)) {
-      is_done &= deleteHooksPod(context, *pod, result);
-      continue;
-    }
-    const std::string name = pod->meta.name.str();
-    const Answer answer =
-        context.writes.giveAway(Resource::kPods, name, {pod->meta.uid, {}}, releasePatch(*pod));
-    if (readFailed(answer)) result.fail(answer, "releasing pod " + name);
-    is_done &= !readFailed(answer);
+    is_done &= isHooksPod(pod->meta) ? deleteHooksPod(context, *pod, result)
+                                     : releaseMember(context, *pod, result);
   }
   return finalizeGroup(context, is_done, result).value_or(ReconcileResult());
 }

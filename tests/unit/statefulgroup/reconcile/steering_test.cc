@@ -345,6 +345,19 @@ TEST_F(Steering, ThePodsOfAGroupThatWasRemovedByForceAreReleased) {
   EXPECT_THAT(held(), IsEmpty());
 }
 
+TEST_F(Steering, AGroupThatLostItsPodOwnerInARollbackLeavesUpdatesToTheStatefulSet) {
+  adopt();
+  Json group = *cluster.find(Resource::kGroups, "db");
+  group["spec"].erase("podOwner");
+  cluster.store({Resource::kGroups, "db"}, group);
+  run();
+  EXPECT_EQ(condition("Ready"), "False/SpecInvalid");
+  EXPECT_THAT(held(), IsEmpty());
+  change(setImage("db:2"));
+  EXPECT_THAT(revisions(), ElementsAre("db-2", "db-2", "db-2"));
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+}
+
 TEST_F(Steering, APausedGroupHoldsUpdatesButLetsScalingEnd) {
   adopt({{"replicas", 5}}, {{"managementPolicy", "Paused"}});
   Json both = setImage("db:2");
