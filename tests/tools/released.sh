@@ -33,7 +33,8 @@ check_out() {
 build() {
   cd "$folder"
   export CCACHE_BASEDIR=$folder CCACHE_NOHASHDIR=1 STOWAGE_COMMIT=${RELEASE:0:12}
-  [[ -e build/dev/build.ninja ]] || cmake --preset dev >/dev/null
+  # Debian's compiler built the release. With some builds of GCC 16's library, its idle threads never sleep.
+  [[ -e build/dev/build.ninja ]] || CC=/usr/bin/gcc CXX=/usr/bin/g++ cmake --preset dev >/dev/null
   ninja -j "${JOBS:-$(nproc)}" -C build/dev "$@"
 }
 
