@@ -42,7 +42,8 @@ build_image_root() {
   [[ ! -d $folder/build/root ]] || return 0
   build stowage_multicall stowage-agent
   rm -rf build/root.new
-  RELEASE_FLAGS=-O0 scripts/image/closure.sh build/dev build/root.new
+  # The image's loader would not find another compiler's libstdc++, which this machine's loader may prefer.
+  LD_LIBRARY_PATH=/usr/lib/$(/usr/bin/gcc -print-multiarch) RELEASE_FLAGS=-O0 scripts/image/closure.sh build/dev build/root.new
   mv build/root.new build/root
 }
 
