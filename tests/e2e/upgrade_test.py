@@ -56,6 +56,32 @@ spec:
         resources: {requests: {cpu: 10m, memory: 16Mi}}
         readinessProbe: {httpGet: {path: /name, port: 8080}, periodSeconds: 1}
 """
+STEERED = """
+apiVersion: v1
+kind: Namespace
+metadata: {name: steered}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: kv, namespace: steered}
+spec:
+  replicas: 3
+  serviceName: kv
+  selector: {matchLabels: {app: kv}}
+  template:
+    metadata: {labels: {app: kv}}
+    spec:
+      terminationGracePeriodSeconds: 1
+      containers: [{name: main, image: "stowage.dev/e2e/app:1", resources: {requests: {cpu: 10m, memory: 16Mi}}}]
+---
+apiVersion: stowage.dev/v1alpha1
+kind: StatefulGroup
+metadata: {name: kv, namespace: steered}
+spec:
+  podOwner: StatefulSet
+  agent:
+    postRestart: {command: [app, say, in sync]}
+"""
 WEB = """
 apiVersion: apps/v1
 kind: Deployment
@@ -132,14 +158,36 @@ class Upgrade(installed.Installed):
         self.assertGreater(len(self.waits), before, "no pod was bound meanwhile")
         return done.stdout + done.stderr
 
-    def members(self) -> dict[str, object]:
+    def containers(self, namespace: str, selector: str = "") -> dict[str, object]:
         return {
             pod["metadata"]["uid"]: [
-                (state["containerID"], state["restartCount"])
-                for state in pod["status"]["initContainerStatuses"] + pod["status"]["containerStatuses"]
+                (state["containerID"], state["restartCount"], "deletionTimestamp" in pod["metadata"])
+                for state in pod["status"].get("initContainerStatuses", []) + pod["status"]["containerStatuses"]
             ]
-            for pod in self.pods("default", "stowage.dev/group=db")
+            for pod in json.loads(self.k("get", "pods", "-n", namespace, "-l", selector, "-o", "json"))["items"]
         }
+
+    def members(self) -> dict[str, object]:
+        return self.containers("default", "stowage.dev/group=db")
+
+    def wait_for_steered_group(self, reason: str) -> None:
+        ready = "jsonpath={.status.conditions[?(@.type=='Ready')].reason}"
+        node.wait_for(f"kv is {reason}", lambda: self.k("get", "sfg", "kv", "-n", "steered", "-o", ready) == reason)
+
+    @contextlib.contextmanager
+    def with_a_forgotten_steered_group(self) -> Iterator[None]:
+        """The caller rolls back and upgrades again, although the changelog says to delete such a group first."""
+        self.k("apply", "-f", "-", stdin=STEERED)
+        self.wait_for_steered_group("AllReady")
+        before = self.containers("steered")
+        self.assertEqual(len(before), 4, "three members and the pod of the hooks")
+        yield
+        node.wait_for("no pod is held", lambda: not self.pods("steered", "stowage.dev/steered-by"))
+        self.assertEqual(self.containers("steered"), before)
+        members = self.containers("steered", "app=kv")
+        self.k("delete", "sfg", "kv", "-n", "steered", f"--timeout={LIMIT}")
+        node.wait_for("only the members remain", lambda: self.containers("steered") == members)
+        self.k("delete", "namespace", "steered", f"--timeout={LIMIT}")
 
     def check_the_operator(self, text: str) -> None:
         """It rolls out a changed hook, which restarts no container."""
@@ -297,12 +345,14 @@ class Upgrade(installed.Installed):
                     self.upgrade()
                 self.check_a_version(self.tag, spares[1])
                 self.assertEqual(self.members(), members)
-                with self.during_holds():
-                    self.roll_back(WITH_WEBHOOK, earlier)
-                self.check_a_version(earlier, spares[2])
-                self.assertEqual(self.members(), members)
-                self.change("upgrade", "--reset-then-reuse-values")
-                self.wait_for_programs(self.tag)
+                with self.with_a_forgotten_steered_group():
+                    with self.during_holds():
+                        self.roll_back(WITH_WEBHOOK, earlier)
+                    self.check_a_version(earlier, spares[2])
+                    self.wait_for_steered_group("SpecInvalid")
+                    self.assertEqual(self.members(), members)
+                    self.change("upgrade", "--reset-then-reuse-values")
+                    self.wait_for_programs(self.tag)
                 self.check_a_rollback_without_start_first(earlier)
                 self.assertEqual(self.members(), members)
             finally:
