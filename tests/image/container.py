@@ -66,13 +66,14 @@ class Process:
     def text(self):
         return self.log.read_text(encoding="utf-8")
 
-    def terminate(self):
-        """The exit code after SIGTERM."""
+    def terminate(self, signal=15):
+        """The exit code after SIGTERM, or after another signal."""
         children = pathlib.Path(f"/proc/{self.outer.pid}/task/{self.outer.pid}/children").read_text(encoding="ascii").split()
         for child in children:
-            os.kill(int(child), 15)
+            os.kill(int(child), signal)
         return self.outer.wait(LIMIT)
 
     def kill(self):
-        self.outer.kill()  # --kill-child: what is inside ends with it
-        self.outer.wait(LIMIT)
+        # Killing unshare is not enough, because a process that changes its user loses the signal of --kill-child.
+        if self.outer.poll() is None:
+            self.terminate(9)
