@@ -30,7 +30,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path[:0] = [str(ROOT / "scripts/lint"), str(ROOT / "tests")]
 import docs  # noqa: E402
 from bystanders import Bystanders  # noqa: E402
-from harness import ControlPlane, free_port, policy_options  # noqa: E402
+from harness import ControlPlane, free_port, policy_options, wait_for  # noqa: E402
 from harness.leaks import leaks  # noqa: E402
 from harness.paste import Shell  # noqa: E402
 from harness.webhook import Webhook  # noqa: E402
@@ -120,6 +120,10 @@ class ReaderCluster(ControlPlane):
             if program == "scheduler":
                 args += ["--config", config]
             self.run_program(self.build, program, *args, f"--secure-port={self.ports[port]}")
+        # A page's next command may be `check`, which fails while a program has no leader.
+        for program in ("scheduler", "operator"):
+            holder = ("get", "lease", f"stowage-{program}", "-n", NAMESPACE, "-o", "jsonpath={.spec.holderIdentity}")
+            wait_for(f"the {program} has a leader", lambda holder=holder: self.k(*holder, check=False))
 
     def adapt_upgraded_release(self):
         """Helm has restored the ConfigMap and the webhook's address."""
