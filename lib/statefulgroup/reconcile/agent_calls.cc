@@ -62,9 +62,11 @@ std::string remedyForOldAgent(const Member& member, const Observed& observed) {
                                  ? fmt::format("update it: kubectl stowage restart {} -n {}",
                                                group.meta.name.view(), group.meta.ns.view())
                                  : "set agent.image to the operator's image";
-  // `join` may do nothing in a shard that is being removed.
+  // `join` may do nothing in a shard that is being removed. A surplus member that has failed gets
+  // no new pod, and cannot leave before the others have joined.
   return first + update +
-         "; if a new pod stays unready, restore spec.shards until the update has ended";
+         "; if a pod stays unready, restore spec.shards and spec.replicas until the update has "
+         "ended";
 }
 
 // The parts of the event that reports a hook's timeout.

@@ -78,6 +78,28 @@ TEST_F(OldAgents, AgentsThatAreTooOldRemoveAShardOnlyAfterTheRestartThatTheStatu
   EXPECT_EQ(differenceFromSpec(cluster), "");
 }
 
+// The failed member cannot leave before the others have joined. They join only after their update,
+// for which the shard cannot spare them.
+TEST_F(OldAgents, TheAdviceHelpsIfASurplusMemberOfTheRemovedShardHasFailed) {
+  restartWith(SimulatedAgents::kOldImage);
+  change("replicas", 3, 60);
+  agents.outcome = [](const auto&) {
+    return SimulatedAgents::Outcome{std::chrono::seconds(120), true};
+  };
+  change("shards", 3);
+  spec["replicas"] = 2;
+  change("shards", 2);
+  cluster.end("db-2-2", "Failed");
+  agents.outcome = nullptr;
+  restartWith("stowage:new");
+  EXPECT_THAT(status().dump(), HasSubstr("restore spec.shards and spec.replicas"));
+  spec["replicas"] = 3;
+  change("shards", 3, 120);
+  spec["replicas"] = 2;
+  change("shards", 2, 120);
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
 TEST_F(OldAgents, AHaltedRolloutDoesNotHideTheAdvice) {
   restartWith(SimulatedAgents::kOldImage);
   change("shards", 1);

@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -14,6 +15,7 @@
 #include "base/text.h"
 #include "testing/statefulgroup/agents_fixture.h"
 #include "testing/statefulgroup/end_state.h"
+#include "testing/statefulgroup/group_facts.h"
 
 namespace stowage::testing {
 namespace {
@@ -90,15 +92,21 @@ class LifeWithReverts : public GroupWithAgents {
   void followAdvice(int round) {
     if (status().dump().find("its agent is too old") == std::string::npos) return;
     if (!spec.contains("restartTime")) set("/restartTime", base::formatTime(clock.wallNow()));
-    if (round != 20 || unready.empty()) return;
+    const bool has_failed_pod = std::ranges::any_of(pods(), [&](const std::string& pod) {
+      return hasEnded(*cluster.find(statefulgroup::Resource::kPods, pod));
+    });
+    if (round != 20 || (unready.empty() && !has_failed_pod)) return;
     const Json shards = spec["shards"];
+    const Json replicas = spec["replicas"];
     set("/shards", status()["activeShards"]);
+    if (has_failed_pod) set("/replicas", kMaxCount);
     for (int minute = 0; minute < 15; ++minute) {
       updateReadiness();
       runFor(5);
       clock.advance(std::chrono::seconds(60));
     }
     set("/shards", shards);
+    set("/replicas", replicas);
   }
 
   // If the field already has a pending revert, that revert keeps its original value.
