@@ -6,8 +6,6 @@ namespace stowage::testing {
 
 using Json = nlohmann::json;
 
-namespace {
-
 bool hasVote(const Json& spec, const std::vector<int>& wanted, const ShardPod& pod) {
   for (const Json& role : spec.value("roles", Json::array())) {
     if (role["name"] == pod.role && role.value("quorum", "") == "Observes") return false;
@@ -18,8 +16,6 @@ bool hasVote(const Json& spec, const std::vector<int>& wanted, const ShardPod& p
   return static_cast<std::size_t>(place) == wanted.size() ||
          static_cast<std::size_t>(place) < voters;
 }
-
-}  // namespace
 
 std::vector<int> wantedIn(const Json& spec, const std::string& shard) {
   std::vector<int> wanted;

@@ -27,6 +27,8 @@ struct ShardPod {
   bool serves = false;
   bool left = false;  // the member has left the consensus, but its pod still exists
 };
+// `wanted` is the result of wantedIn() for the pod's shard.
+bool hasVote(const nlohmann::json& spec, const std::vector<int>& wanted, const ShardPod& pod);
 // Returns a message if too few members of the shard would be available without the member with
 // `ordinal`. An empty result means that the member may be disrupted, or removed if the spec does
 // not include it.

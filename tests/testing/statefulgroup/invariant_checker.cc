@@ -77,7 +77,7 @@ bool hasBeenLetGo(const std::string& pod, const SimulatedCluster& cluster) {
           noteOn(object, "stowage.dev/answer") == "done " + asked.substr(question.size()));
 }
 
-// Returns true if at most half of the shard's members are available, so that the consensus cannot
+// Returns true if at most half of the shard's voters are available, so that the consensus cannot
 // remove a member. `objects` is either the cluster or the caches. A member whose pod was deleted is
 // still a member unless it has left the consensus. With membership mode HTTP, such members are
 // found by their claims.
@@ -89,7 +89,9 @@ bool hasNoMajority(const std::string& shard, const SimulatedCluster::Objects& ob
     const bool claim = key.first == Resource::kClaims && spec["membership"]["mode"] == "HTTP";
     if (!claim && key.first != Resource::kPods) continue;
     const std::string pod = claim ? key.second.substr(key.second.find('-') + 1) : key.second;
-    if (placeOf(pod).first != shard) continue;
+    if (placeOf(pod).first != shard ||
+        !hasVote(spec, wantedIn(spec, shard), {.ordinal = placeOf(pod).second, .role = {}}))
+      continue;
     const std::string mark = claim ? noteOn(object, "stowage.dev/quarantined") : std::string();
     if (mark.empty() || mark.starts_with("leaving ")) members.insert(pod);
     serving +=
