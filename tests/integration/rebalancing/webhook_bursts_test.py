@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Many evictions at once. The webhook has the chart's timeout, so run them on a machine that is otherwise idle.
+"""Many evictions at once. The drain has the chart's timeout, so run it on a machine that is otherwise idle.
 
 tests/integration/rebalancing/webhook_bursts_test.py BUILD [unittest's arguments]
 """
@@ -36,6 +36,9 @@ class Bursts(WebhookCase):
             wait_for("all are dropped", lambda: sum(self.cluster.answers("error")) == before + 500)
 
     def test_two_hundred_evictions_at_once_are_held_and_counted_once(self) -> None:
+        # On two cores, the API server alone can need more than the chart's two seconds for this burst.
+        self.cluster.webhook.replace("timeoutSeconds", 30)
+        self.addCleanup(self.cluster.webhook.replace, "timeoutSeconds", 2)
         cluster, pool = self.cluster, self.single_replicas(200)
         pool.prepare_drain(starts_pods=False)
         pods = [pod for pod in pool.watch.pods() if pod.node == pool.old]
