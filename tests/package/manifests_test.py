@@ -35,6 +35,12 @@ class Manifests(unittest.TestCase):
         self.assertEqual([found for found in kinds if CRD in found], [{CRD}])
         self.assertIn("Deployment", set().union(*kinds))
 
+    def test_the_guide_uninstalls_everything_but_the_namespace(self) -> None:
+        [(key, value)] = re.findall(r"kubectl delete -l (\S+)=(\S+) -f", (ROOT / "docs/start/install.md").read_text())
+        for name in ("stowage-without-crd.yaml", "stowage-scheduler.yaml", "stowage-operator-without-crd.yaml"):
+            kept = [item["kind"] for item in self.files[name] if item["metadata"].get("labels", {}).get(key) != value]
+            self.assertEqual(kept, ["Namespace"], name)
+
     def test_the_separate_files_have_the_objects_of_the_combined_ones(self) -> None:
         for name in ("stowage", "stowage-operator"):
             separate = self.files["stowage-crd.yaml"] + self.files[f"{name}-without-crd.yaml"]
