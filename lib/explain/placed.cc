@@ -61,8 +61,7 @@ std::string compareWithBestNode(const Explanation& out, const Pod& pod) {
   if (own == nullptr) return fmt::format("{} runs on {}", name, node);
   const ScoredNode& other = own == &first ? out.ranking[1] : first;
   if (own->total == other.total)
-    return fmt::format("{} runs on {}, which scores as high as {}: any of them would do", name,
-                       node, other.node.view());
+    return fmt::format("{} runs on {}, which scores as high as {}", name, node, other.node.view());
   if (own->total > other.total)
     return fmt::format("{} runs on {}, which scores highest: {} points ahead of {}, mostly from {}",
                        name, node, own->total - other.total, other.node.view(),
