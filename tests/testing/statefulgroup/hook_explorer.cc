@@ -91,8 +91,14 @@ void HookExplorer::checkRemoval(const std::string& pod) {
   const auto is_peer = [&](const std::string& other) {
     return other != pod && other.starts_with(shard);
   };
-  if (roleOf(pod) == "leader" && std::ranges::any_of(pods(), is_peer))
+  if (roleOf(pod) != "leader" || std::ranges::none_of(pods(), is_peer)) return;
+  // A switchover that has hung beyond its timeout can end after the last role probe. The operator
+  // can know as little of that as of any other election.
+  if (std::ranges::contains(followers_while_hooks_hung_, pod)) {
+    ++excused_;
+  } else {
     fail("I14 " + pod + " is removed while it leads");
+  }
 }
 
 bool HookExplorer::lasts(HookFault kind) const {
@@ -164,6 +170,9 @@ void HookExplorer::restartOperator() {
 }
 
 void HookExplorer::step(std::optional<HookFault> fault, int writes) {
+  followers_while_hooks_hung_ = agents.hooks_hang ? pods() : std::vector<std::string>();
+  std::erase_if(followers_while_hooks_hung_,
+                [&](const std::string& pod) { return roleOf(pod) == "leader"; });
   applyLastingFaults();
   agents.outcome = [this, fault](const statefulgroup::HookRequest& request) {
     const bool is_long = request.verb == statefulgroup::HookVerb::kJoin ||

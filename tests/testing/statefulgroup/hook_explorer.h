@@ -121,6 +121,7 @@ class HookExplorer : private GroupWithAgents {
   // For each state that is known to reach the spec: how many further faults are explored from it.
   std::unordered_map<std::size_t, int> covered_;
   std::size_t excused_ = 0;
+  std::vector<std::string> followers_while_hooks_hung_;  // At the start of this step.
   int most_steps_ = 0;
   std::string violation_;
 };
