@@ -62,11 +62,10 @@ std::string remedyForOldAgent(const Member& member, const Observed& observed) {
                                  ? fmt::format("update it: kubectl stowage restart {} -n {}",
                                                group.meta.name.view(), group.meta.ns.view())
                                  : "set agent.image to the operator's image";
-  // `join` may do nothing in a shard that is being removed. A surplus member that has failed gets
-  // no new pod, and cannot leave before the others have joined.
+  // In a shard that is being removed, `join` may do nothing, or wait for the old agent. A surplus
+  // member that has failed gets no new pod, and cannot leave before the others have joined.
   return first + update +
-         "; if a pod stays unready, restore spec.shards and spec.replicas until the update has "
-         "ended";
+         "; if the update does not finish, restore spec.shards and spec.replicas until it has";
 }
 
 // The parts of the event that reports a hook's timeout.

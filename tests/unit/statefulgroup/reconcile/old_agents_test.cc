@@ -100,6 +100,25 @@ TEST_F(OldAgents, TheAdviceHelpsIfASurplusMemberOfTheRemovedShardHasFailed) {
   EXPECT_EQ(differenceFromSpec(cluster), "");
 }
 
+// The new member is ready, but its `join` waits for the old agent, whose update waits for that
+// join.
+TEST_F(OldAgents, TheAdviceHelpsIfAMemberOfTheRemovedShardReturnsAfterItsLeave) {
+  restartWith(SimulatedAgents::kOldImage);
+  change("replicas", 3, 60);
+  cluster.end("db-1-2", "Failed");
+  change("replicas", 2, 60);
+  restart();  // The new operator has to ask whether the peer's `leave` has ended.
+  view.agent_image = "stowage:new";
+  change("shards", 1);
+  change("replicas", 3);
+  restartWith("stowage:new");
+  runFor(300);
+  EXPECT_THAT(status().dump(), HasSubstr("if the update does not finish, restore spec.shards"));
+  change("shards", 2, 120);
+  change("shards", 1, 120);
+  EXPECT_EQ(differenceFromSpec(cluster), "");
+}
+
 TEST_F(OldAgents, AHaltedRolloutDoesNotHideTheAdvice) {
   restartWith(SimulatedAgents::kOldImage);
   change("shards", 1);

@@ -6,7 +6,6 @@
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
-#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -15,7 +14,6 @@
 #include "base/text.h"
 #include "testing/statefulgroup/agents_fixture.h"
 #include "testing/statefulgroup/end_state.h"
-#include "testing/statefulgroup/group_facts.h"
 
 namespace stowage::testing {
 namespace {
@@ -92,14 +90,14 @@ class LifeWithReverts : public GroupWithAgents {
   void followAdvice(int round) {
     if (status().dump().find("its agent is too old") == std::string::npos) return;
     if (!spec.contains("restartTime")) set("/restartTime", base::formatTime(clock.wallNow()));
-    const bool has_failed_pod = std::ranges::any_of(pods(), [&](const std::string& pod) {
-      return hasEnded(*cluster.find(statefulgroup::Resource::kPods, pod));
-    });
-    if (round != 20 || (unready.empty() && !has_failed_pod)) return;
+    if (round != 20) return;
     const Json shards = spec["shards"];
     const Json replicas = spec["replicas"];
-    set("/shards", status()["activeShards"]);
-    if (has_failed_pod) set("/replicas", kMaxCount);
+    const Json stuck = status();
+    set("/shards", stuck["activeShards"]);
+    for (const Json& shard : stuck["shards"]) {
+      if (shard["members"] > spec["replicas"]) set("/replicas", shard["members"]);
+    }
     for (int minute = 0; minute < 15; ++minute) {
       updateReadiness();
       runFor(5);
