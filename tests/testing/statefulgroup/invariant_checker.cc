@@ -78,9 +78,8 @@ bool hasBeenLetGo(const std::string& pod, const SimulatedCluster& cluster) {
 }
 
 // Returns true if at most half of the shard's voters are available, so that the consensus cannot
-// remove a member. `objects` is either the cluster or the caches. A member whose pod was deleted is
-// still a member unless it has left the consensus. With membership mode HTTP, such members are
-// found by their claims.
+// remove a member. `objects` is the cluster or the caches. A member whose pod was deleted counts
+// until it has left the consensus. With membership mode HTTP, it is found by its claims.
 bool hasNoMajority(const std::string& shard, const SimulatedCluster::Objects& objects,
                    const Json& spec) {
   std::set<std::string> members;
@@ -89,9 +88,8 @@ bool hasNoMajority(const std::string& shard, const SimulatedCluster::Objects& ob
     const bool claim = key.first == Resource::kClaims && spec["membership"]["mode"] == "HTTP";
     if (!claim && key.first != Resource::kPods) continue;
     const std::string pod = claim ? key.second.substr(key.second.find('-') + 1) : key.second;
-    if (placeOf(pod).first != shard ||
-        !hasVote(spec, wantedIn(spec, shard), {.ordinal = placeOf(pod).second, .role = {}}))
-      continue;
+    const auto [its_shard, ordinal] = placeOf(pod);
+    if (its_shard != shard || !hasVote(spec, wantedIn(spec, shard), {ordinal, ""})) continue;
     const std::string mark = claim ? noteOn(object, "stowage.dev/quarantined") : std::string();
     if (mark.empty() || mark.starts_with("leaving ")) members.insert(pod);
     serving +=

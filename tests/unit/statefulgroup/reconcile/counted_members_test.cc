@@ -336,5 +336,16 @@ TEST_F(CountedMembers, ARefusedInPlaceUpdateIsRecordedOnce) {
   EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
 }
 
+// Most members are available, but only two of the four voters. The surplus member counts as one.
+TEST_F(CountedMembers, MembersWithoutAVoteDoNotHelpAnEndedMemberToLeave) {
+  const Json more = members({{"consensus", {{"type", "Quorum"}, {"voters", 3}}}});
+  put(1, 6, more);
+  cluster.end("db-0-1", "Failed");
+  cluster.end("db-0-5", "Failed");
+  put(1, 5, more);
+  EXPECT_THAT(pods(), SizeIs(5)) << reason();
+  EXPECT_EQ(condition("Ready"), "True/AllReady");
+}
+
 }  // namespace
 }  // namespace stowage::testing

@@ -277,17 +277,6 @@ TEST_F(GroupRecovery, EndedMembersAreRecreatedToLeaveIfTheOthersHaveNoQuorum) {
   }
 }
 
-// Most members are available, but only two of the four voters. The surplus member counts as one.
-TEST_F(GroupRecovery, MembersWithoutAVoteDoNotHelpAnEndedMemberToLeave) {
-  const Json more = members({{"consensus", {{"type", "Quorum"}, {"voters", 3}}}});
-  put(1, 6, more);
-  cluster.end("db-0-1", "Failed");
-  cluster.end("db-0-5", "Failed");
-  put(1, 5, more);
-  EXPECT_THAT(pods(), SizeIs(5)) << reason();
-  EXPECT_EQ(condition("Ready"), "True/AllReady");
-}
-
 // The operator crashed after it had annotated only one of the member's two claims.
 TEST_F(GroupRecovery, AMemberWithOnlyOneOfItsClaimsQuarantinedIsRecreated) {
   Json more = members({{"persistentVolumeClaimRetentionPolicy", {{"whenScaled", "Delete"}}}});
