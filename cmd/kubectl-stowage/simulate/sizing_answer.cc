@@ -31,8 +31,9 @@ std::vector<std::string> replacementSteps(const planning::Recommendation& next) 
   if (next.is_generic)
     steps.emplace_back("This is a generic shape. Its cost is estimated from its size.");
   steps.push_back(fmt::format(
-      "Each node must allow {} pods{}, and have today's disk size and DaemonSets.", next.max_pods,
-      next.max_volumes ? fmt::format(" and {} volumes", *next.max_volumes) : ""));
+      "This assumes {} pods{} on each node, and today's disk size and DaemonSets. Check that your "
+      "provider allows that, or pods can stay pending.",
+      next.max_pods, next.max_volumes ? fmt::format(" and {} volumes", *next.max_volumes) : ""));
   steps.push_back(fmt::format("Add the new nodes before you drain the old ones. That restarts {}.",
                               counted(next.restarted_pods, "pod")));
   return steps;
