@@ -1,15 +1,21 @@
 #!/usr/bin/env python3
 """Undoing the guide's `kubectl apply` for the programs deletes no group, and no GitOps tool prunes the CRD."""
 
+import os
 import pathlib
 import re
 import subprocess
+import sys
 import tempfile
 import unittest
 
 import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests"))
+from harness import ControlPlane
+
+GUIDE = (ROOT / "docs/start/install.md").read_text()
 CRD = "CustomResourceDefinition"
 KEPT = {
     "helm.sh/resource-policy": "keep",
@@ -21,25 +27,36 @@ KEPT = {
 class Manifests(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
-        with tempfile.TemporaryDirectory() as out:
-            subprocess.run([ROOT / "scripts/package/manifests.sh", out], check=True)
-            loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-            cls.files = {
-                file.name: [item for item in yaml.load_all(file.read_text(), loader) if item]
-                for file in pathlib.Path(out).glob("*.yaml")
-            }
+        cls.checkout = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.out = cls.checkout / "build/package"
+        subprocess.run([ROOT / "scripts/package/manifests.sh", cls.out], check=True)
+        loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+        cls.files = {
+            file.name: [item for item in yaml.load_all(file.read_text(), loader) if item]
+            for file in cls.out.glob("*.yaml")
+        }
 
     def test_the_guide_applies_the_crd_from_a_file_of_its_own(self) -> None:
-        applied = re.findall(r"-f build/package/(\S+)", (ROOT / "docs/start/install.md").read_text())
+        applied = re.findall(r"-f build/package/(\S+)", GUIDE)
         kinds = [{item["kind"] for item in self.files[name]} for name in applied]
         self.assertEqual([found for found in kinds if CRD in found], [{CRD}])
         self.assertIn("Deployment", set().union(*kinds))
 
-    def test_the_guide_uninstalls_everything_but_the_namespace(self) -> None:
-        [(key, value)] = re.findall(r"kubectl delete -l (\S+)=(\S+) -f", (ROOT / "docs/start/install.md").read_text())
-        for name in ("stowage-without-crd.yaml", "stowage-scheduler.yaml", "stowage-operator-without-crd.yaml"):
-            kept = [item["kind"] for item in self.files[name] if item["metadata"].get("labels", {}).get(key) != value]
-            self.assertEqual(kept, ["Namespace"], name)
+    def test_the_guide_uninstalls_everything_but_the_namespace_and_the_crd(self) -> None:
+        [uninstall] = re.findall(r"^kubectl delete .* -f .*", GUIDE, re.MULTILINE)
+        with ControlPlane() as cluster:
+            path = f"{cluster.kubectl_path.parent}:{os.environ['PATH']}"
+            environment = {"KUBECONFIG": cluster.kubeconfig, "PATH": path}
+            for name in ("stowage.yaml", "stowage-operator.yaml", "stowage-scheduler.yaml"):
+                with self.subTest(name):
+                    cluster.k("apply", "-f", self.out / name)
+                    subprocess.run(
+                        uninstall.split(), cwd=self.checkout, env=environment, check=True, stdout=subprocess.DEVNULL
+                    )
+                    left = yaml.safe_load(cluster.k("get", "--ignore-not-found", "-f", self.out / name, "-o", "yaml"))
+                    kept = [item for item in left.get("items", [left]) if "deletionTimestamp" not in item["metadata"]]
+                    expected = [item["kind"] for item in self.files[name] if item["kind"] in ("Namespace", CRD)]
+                    self.assertEqual([item["kind"] for item in kept], expected)
 
     def test_the_separate_files_have_the_objects_of_the_combined_ones(self) -> None:
         for name in ("stowage", "stowage-operator"):
