@@ -36,6 +36,7 @@ include(cmake/batches.cmake)
 include(cmake/compiler.cmake)
 include(cmake/client_dependencies.cmake)
 include(cmake/dependencies.cmake)
+include(cmake/precompiled_headers.cmake)
 include(cmake/stowage_targets.cmake)
 include(cmake/version.cmake)
 

@@ -6,8 +6,9 @@ function(stowage_optimise target wanted)
     # Inlining only the smallest functions gives most of the speed, and leaves less code to optimise.
     target_compile_options(${target} PRIVATE
       "$<$<CXX_COMPILER_ID:Clang>:-mllvm=-inline-threshold=40;-mllvm=-inlinehint-threshold=40>")
+    stowage_compile_at(${target} 1)
   elseif(STOWAGE_QUICK_BUILD AND NOT STOWAGE_SANITIZE)
-    target_compile_options(${target} PRIVATE -O0)
+    stowage_compile_at(${target} 0)
   endif()
 endfunction()
 
@@ -89,7 +90,7 @@ function(stowage_test name)
   # RapidCheck's templates use std::aligned_storage, which C++23 deprecates.
   target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
   if(STOWAGE_QUICK_BUILD AND NOT ARG_OPTIMISED)
-    target_compile_options(${name} PRIVATE -O0)
+    stowage_compile_at(${name} 0)
   endif()
   if(ARG_LABEL STREQUAL unit)
     add_dependencies(unit-tests ${name})
