@@ -112,6 +112,7 @@ data:
             self.settings = settings
             self.data = pathlib.Path(settings["postgresql"]["data_dir"])
             self.began = time.monotonic()
+            self.initdb_lock = ""
             self.is_candidate = False
             self.may_be_copy = False
 
@@ -129,6 +130,9 @@ data:
                 volume.set_aside(self.data)
                 scope.write_record(setAside=[name for name in scope.record["setAside"] if name != scope.me])
                 return self.prepare()
+            if (lock := scope.initdb_lock()) not in ("", self.initdb_lock):
+                # The new holder needs a moment to show on its pod that it runs initdb.
+                self.initdb_lock, self.began = lock, time.monotonic()
             facts = scope.facts(waited=time.monotonic() - self.began >= SECONDS_FOR_OTHER_MEMBERS)
             group = f"{facts.namespace}/{scope.group} (cluster {cluster_id()})"
             if (original := volume.recorded_group(self.data)) not in ("", group):
@@ -297,6 +301,7 @@ data:
         timeline: int = 0
         running: bool = False  # Patroni has started in this pod.
         leads: bool = False
+        busy: bool = False  # Patroni runs PostgreSQL or initdb.
 
 
     @dataclass
@@ -315,6 +320,7 @@ data:
         # The remaining fields come from Patroni's ConfigMaps.
         owned: bool = False  # This group wrote them. They are neither copied nor left over.
         database: str = ""
+        initializing: bool = False  # A member has taken Patroni's lock for initdb.
         candidates: list[str] = field(default_factory=list)  # They are electing the first primary of restored data.
         last_primary: str = ""
         last_standbys: list[str] = field(default_factory=list)
@@ -364,6 +370,11 @@ data:
         mine = facts.members[facts.me].database
         if facts.candidates and facts.me not in facts.candidates:
             return Wait(f"waiting for {' or '.join(facts.candidates)} to become the primary of the restored data")
+        if facts.initializing and not mine:
+            # The lock never expires, so a member that was stopped during initdb would block all members for good.
+            if facts.waited and not facts.with_data() and not any(one.busy for one in facts.members.values()):
+                return Reset([])
+            return Wait("waiting for another member to create the database")
         if facts.database in ("", mine):
             return Start()
         if mine not in ("", DAMAGED):
@@ -541,9 +552,10 @@ data:
     def member(pod: Object) -> Member:
         report, running = parsed(pod, REPORT), runs_patroni(pod)
         leads = running and parsed(pod, "status").get("role") in ("primary", "master", "standby_leader")
+        busy = running and parsed(pod, "status").get("state") != "stopped"
         if report.get("uid") != pod["metadata"]["uid"]:
-            return Member(running=running, leads=leads)
-        return Member(True, report["database"], report["timeline"], running, leads)
+            return Member(running=running, leads=leads, busy=busy)
+        return Member(True, report["database"], report["timeline"], running, leads, busy)
 
 
     class Scope:
@@ -571,6 +583,11 @@ data:
 
         def is_member(self, pod: Object) -> bool:
             return label(pod, "stowage.dev/group") == self.group and label(pod, "stowage.dev/shard") == "0"
+
+        def initdb_lock(self) -> str:
+            """Returns a value that changes whenever a member takes Patroni's lock for initdb, or "" if the lock is free."""
+            metadata = self.config.get("metadata", {})
+            return str(metadata["resourceVersion"]) if metadata.get("annotations", {}).get("initialize") == "" else ""
 
         def refusal(self) -> str:
             """Returns the reason why this member must stay out of the scope, if there is one."""
@@ -636,6 +653,7 @@ data:
                 waited=waited,
                 owned=self.owned,
                 database=annotation(self.config, "initialize"),
+                initializing=bool(self.initdb_lock()),
                 candidates=self.record.get("candidates", []),
                 last_primary=annotation(self.sync, "leader"),
                 last_standbys=annotation(self.sync, "sync_standby").split(","),

@@ -34,6 +34,15 @@ class Decisions(unittest.TestCase):
         self.assertEqual(first_of(EMPTY, EMPTY, EMPTY, older_claims=NAMES, waited=False), Reset([]))
         self.assertEqual(first_of(EMPTY, EMPTY, PENDING), Reset([]))
 
+    def test_only_an_abandoned_lock_for_initdb_is_released(self) -> None:
+        locked = {"owned": True, "initializing": True}
+        idle, busy = Member(True, running=True), Member(True, running=True, busy=True)
+        self.assertEqual(first_of(EMPTY, idle, idle, **locked), Reset([]))
+        self.assertIn("to create the database", first_of(EMPTY, idle, idle, **locked, waited=False).reason)
+        self.assertIn("to create the database", first_of(EMPTY, idle, busy, **locked).reason)
+        self.assertIn("to create the database", first_of(EMPTY, idle, DATA, **locked).reason)
+        self.assertEqual(first_of(DATA, idle, idle, **locked), Start())
+
     def test_no_empty_database_starts_where_there_may_be_data(self) -> None:
         self.assertIn(C, first_of(EMPTY, EMPTY, PENDING, older_claims=[C]).reason)
         self.assertIn(C, first_of(EMPTY, EMPTY, DATA).reason)

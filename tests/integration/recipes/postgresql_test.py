@@ -91,13 +91,24 @@ class Postgresql(unittest.TestCase):
         self.assertEqual(self.cluster.violations, [])
         print(f"0 of {sum(len(writer.acknowledged) for writer in writers)} writes lost in the update", flush=True)
 
-    def test_an_unknown_user_id_is_named(self) -> None:
+    def test_an_unknown_user_id_is_named_and_its_lock_is_released(self) -> None:
         group = Group(self.cluster, "postgresql", namespace="unknown-user")
         group.change = lambda objects: objects[-1]["spec"]["template"]["spec"]["securityContext"].update(runAsUser=4321)
         group.create_namespace()
         self.addCleanup(group.delete)
         group.submit()
         await_message(group, "user ID 4321.*Set runAsUser")
+        config = ("configmap", "postgresql-config", "-n", group.namespace)
+
+        def is_reset() -> bool:
+            annotations = self.cluster.kubectl(
+                "get", *config, "--ignore-not-found", "-o=jsonpath={.metadata.annotations}"
+            )
+            return "groupUID" in annotations and not re.search("resetBy|initialize", annotations)
+
+        wait_for("Patroni may run initdb, but nobody does", is_reset, PATIENCE)
+        # A member that is stopped during initdb leaves this lock behind.
+        self.cluster.kubectl("annotate", *config, "--overwrite", "initialize=")
         group.change = lambda objects: None
         group.apply()
 

@@ -18,6 +18,7 @@ class Member:
     timeline: int = 0
     running: bool = False  # Patroni has started in this pod.
     leads: bool = False
+    busy: bool = False  # Patroni runs PostgreSQL or initdb.
 
 
 @dataclass
@@ -36,6 +37,7 @@ class Facts:
     # The remaining fields come from Patroni's ConfigMaps.
     owned: bool = False  # This group wrote them. They are neither copied nor left over.
     database: str = ""
+    initializing: bool = False  # A member has taken Patroni's lock for initdb.
     candidates: list[str] = field(default_factory=list)  # They are electing the first primary of restored data.
     last_primary: str = ""
     last_standbys: list[str] = field(default_factory=list)
@@ -85,6 +87,11 @@ def join(facts: Facts) -> Decision:
     mine = facts.members[facts.me].database
     if facts.candidates and facts.me not in facts.candidates:
         return Wait(f"waiting for {' or '.join(facts.candidates)} to become the primary of the restored data")
+    if facts.initializing and not mine:
+        # The lock never expires, so a member that was stopped during initdb would block all members for good.
+        if facts.waited and not facts.with_data() and not any(one.busy for one in facts.members.values()):
+            return Reset([])
+        return Wait("waiting for another member to create the database")
     if facts.database in ("", mine):
         return Start()
     if mine not in ("", DAMAGED):

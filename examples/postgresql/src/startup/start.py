@@ -41,6 +41,7 @@ class Startup:
         self.settings = settings
         self.data = pathlib.Path(settings["postgresql"]["data_dir"])
         self.began = time.monotonic()
+        self.initdb_lock = ""
         self.is_candidate = False
         self.may_be_copy = False
 
@@ -58,6 +59,9 @@ class Startup:
             volume.set_aside(self.data)
             scope.write_record(setAside=[name for name in scope.record["setAside"] if name != scope.me])
             return self.prepare()
+        if (lock := scope.initdb_lock()) not in ("", self.initdb_lock):
+            # The new holder needs a moment to show on its pod that it runs initdb.
+            self.initdb_lock, self.began = lock, time.monotonic()
         facts = scope.facts(waited=time.monotonic() - self.began >= SECONDS_FOR_OTHER_MEMBERS)
         group = f"{facts.namespace}/{scope.group} (cluster {cluster_id()})"
         if (original := volume.recorded_group(self.data)) not in ("", group):
