@@ -197,10 +197,9 @@ std::optional<PoolTrial::Failure> PoolTrial::findPlacement(const NodeType& type)
 PoolTrial::Scheduled PoolTrial::schedule(SizingCluster::Scheduler scheduler) {
   for (Id node = 0; node < new_nodes_.front(); ++node) cluster_.setCordoned(node, true);
   std::vector<std::vector<Id>> orders{moving_, std::vector(moving_.rbegin(), moving_.rend())};
-  // kube-scheduler spreads pods, so the order decides whether a gap remains for the last ones.
+  // The order decides whether a gap remains for the last pods.
   std::minstd_rand random(static_cast<unsigned>(moving_.size()));
-  while (scheduler == SizingCluster::Scheduler::kKubeScheduler && orders.size() < kMaxOrders &&
-         orders.size() * moving_.size() < kMaxPodsInAllOrders)
+  while (orders.size() < kMaxOrders && orders.size() * moving_.size() < kMaxPodsInAllOrders)
     std::ranges::shuffle(orders.emplace_back(moving_), random);
   Scheduled result;
   for (const std::vector<Id>& order : orders) {

@@ -2,7 +2,7 @@
 // if both of these hold:
 //
 //  - There is a placement of all pods that passes the scheduler's filters and keeps the guarantees.
-//  - The scheduler itself places all pods that move, in two opposite orders of arrival.
+//  - The scheduler itself places all pods that move, in several orders of arrival.
 //
 // The constructor removes today's nodes. End with accept() or restore(). Belongs to one thread. Its
 // arguments outlive it.

@@ -174,6 +174,17 @@ TEST_F(RightSize, KubeSchedulerMustSucceedInManyOrdersOfThePods) {
   EXPECT_EQ(advice().nodes_with_kube_scheduler, 3U);
 }
 
+// Two nodes are enough unless the two small pods arrive first.
+TEST_F(RightSize, StowageMustSucceedInManyOrdersOfThePods) {
+  options_.relax.headroom = true;
+  offer("m5.xlarge,4,16,0.2");
+  add(pod("a", "a").cpu("2500m"));
+  add(pod("b", "a").cpu("1"));
+  add(pod("c", "c").cpu("2500m"));
+  add(pod("d", "c").cpu("1"));
+  EXPECT_EQ(advice().shape.nodes, 3U);
+}
+
 TEST_F(RightSize, ComparesNamedTypesOfOtherSeriesButNotOfOtherArchitectures) {
   offer("c99.xlarge,4,8,0.1\nc99g.xlarge,4,8,0.05\nc7a.medium,1,8,0.01");
   EXPECT_THAT(all().notes, Contains(HasSubstr("--instance-types")));
