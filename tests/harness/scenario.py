@@ -145,7 +145,13 @@ class Scenario(contextlib.ExitStack):
         return [pod for pod in self.pods(*apps) if condition(pod, "PodScheduled").get("reason") == "Unschedulable"]
 
     def await_running(self, count: int, *apps: str) -> None:
-        wait_for(f"{count} pods of {apps} run", lambda: len(self.running(*apps)) >= count, 120)
+        try:
+            wait_for(f"{count} pods of {apps} run", lambda: len(self.running(*apps)) >= count, 120)
+        except AssertionError as error:
+            for pod in self.pods(*apps):
+                place = pod["spec"].get("nodeName") or condition(pod, "PodScheduled").get("message")
+                error.add_note(f"{pod['metadata']['name']} is {pod['status']['phase']}: {place}")
+            raise
 
     def await_unschedulable(self, count: int, *apps: str) -> None:
         wait_for(f"{count} pods of {apps} are unschedulable", lambda: len(self.unschedulable(*apps)) >= count, 120)
