@@ -140,7 +140,7 @@ MUTATIONS = [
      "return recorded.verb != HookVerb::kLeave && call.verb != HookVerb::kLeave;",
      "return recorded.verb == HookVerb::kRemoveShard && call.verb != HookVerb::kLeave;"),
     ("hooks: a leave in a peer does not wait for join", PLAN + "hook_order.cc",
-     "return (takes_over || recorded.verb != call.verb) && recorded.subject == call.subject;", "return false;"),
+     "return (takes_over || recorded.verb != call.verb) && recorded.subject == call.subject;", "return takes_over && false;"),
     ("hooks: a hook on an unreachable node counts as ended", PLAN + "hook_order.cc",
      "return !member.node.since || now - *member.node.since <= hookTimeoutOf(*member.pod, verb);",
      "return now == WallTime() && verb == HookVerb::kJoin;"),
