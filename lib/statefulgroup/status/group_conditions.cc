@@ -239,6 +239,10 @@ class Conditions {
   Finding available() {
     if (input_.plan.mode == GroupMode::kHibernated) return {"False", "Hibernated", ""};
     if (input_.plan.mode == GroupMode::kStopping) return {"False", "Terminating", ""};
+    // Without a StatefulSet that it can steer, the group does not know its members.
+    if (const Steering& steering = view_.observed.steering;
+        steering.is_fault && group_.spec.replicas == 0)
+      return {"Unknown", steering.reason, steering.message};
     if (const auto below = belowMinimum(); !below.empty())
       return {"False", wasFormed(group_) ? "QuorumLost" : "Forming",
               explained("too few available members", below)};

@@ -285,10 +285,20 @@ TEST_F(Steering, TwoDeletionsByAnotherClientShowThatTheHoldIsBypassed) {
 TEST_F(Steering, AGroupWithoutItsStatefulSetSaysSoAndCreatesNothing) {
   put(steeringSpec({{"agent", {{"postRestart", {{"command", {"true"}}}}}}}));
   EXPECT_EQ(condition("Ready"), "False/StatefulSetNotFound");
+  EXPECT_EQ(condition("Available"), "Unknown/StatefulSetNotFound");
   EXPECT_THAT(pods(), IsEmpty());
   cluster.deleteGroup("db");
   settle();
   EXPECT_THAT(cluster.names(Resource::kGroups), IsEmpty());
+}
+
+TEST_F(Steering, AStatefulSetThatComesAfterItsGroupHasLostNoQuorum) {
+  put(steeringSpec());
+  putSteeredSet(cluster, Json::object());
+  pass();
+  EXPECT_EQ(condition("Available"), "False/Forming");
+  run();
+  EXPECT_EQ(condition("Available"), "True/QuorumHeld");
 }
 
 TEST_F(Steering, TheStrategyRecreateIsNotSteered) {
