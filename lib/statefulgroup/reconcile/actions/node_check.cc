@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <string_view>
 #include <vector>
 
 #include "conventions/node_labels.h"
@@ -20,11 +21,16 @@ struct ForbiddenDomain {
   std::string reason;
 };
 
+// Drivers have labels of their own for the zone, such as topology.gke.io/zone.
 bool excludesZone(const kubeapi::PodSpec& next, const kubeapi::Labels& node) {
-  const Symbol* wanted = next.node_selector.find(conventions::kZoneLabel);
-  if (wanted != nullptr && *wanted != valueAt(node, conventions::kZoneLabel)) return true;
+  const auto is_zonal = [&](std::string_view key) {
+    return (key.ends_with("/zone") || key.ends_with("/region")) && node.find(key) != nullptr;
+  };
+  for (const auto& [key, wanted] : next.node_selector) {
+    if (is_zonal(key.view()) && wanted != valueAt(node, key.view())) return true;
+  }
   const auto refuses = [&](const kubeapi::SelectorRequirement& one) {
-    return one.key.view() == conventions::kZoneLabel && !kubeapi::matches(one, node);
+    return is_zonal(one.key.view()) && !kubeapi::matches(one, node);
   };
   return next.affinity.node_required &&
          std::ranges::all_of(next.affinity.node_required->terms, [&](const auto& term) {

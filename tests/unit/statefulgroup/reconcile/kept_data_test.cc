@@ -75,6 +75,8 @@ class KeptData : public GroupTest {
       kubeapi::Labels& labels = view.nodes[base::Symbol("node-of-" + pod)].labels;
       labels.set("kubernetes.io/hostname", base::Symbol(hosts[i]));
       labels.set(kZone, "a");
+      labels.set("topology.gke.io/zone", "a");
+      labels.set("topology.kubernetes.io/region", "r");
       const Json term = {{"key", key},
                          {"operator", "In"},
                          {"values", Json::array({key.ends_with("zone") ? "a" : hosts[i]})}};
@@ -275,10 +277,12 @@ TEST_F(KeptData, ANodeSelectorDoesNotTakeAMemberFromItsLocalVolume) {
 TEST_F(KeptData, ANodeSelectorDoesNotTakeAMemberFromTheZoneOfItsVolume) {
   put(spec_);
   tieVolumes(kZone, {"n1", "n2", "n3"});
-  spec_["template"]["spec"]["nodeSelector"] = {{kZone, "b"}};
-  put(spec_);
-  EXPECT_THAT(takeRemovals(), IsEmpty());
-  EXPECT_THAT(message("Progressing"), AllOf(HasSubstr("nodeSelector"), HasSubstr(kZone)));
+  for (const char* key : {kZone, "topology.gke.io/zone", "topology.kubernetes.io/region"}) {
+    spec_["template"]["spec"]["nodeSelector"] = {{key, "b"}};
+    put(spec_);
+    EXPECT_THAT(takeRemovals(), IsEmpty()) << key;
+    EXPECT_THAT(message("Progressing"), AllOf(HasSubstr("nodeSelector"), HasSubstr(kZone)));
+  }
   spec_["template"]["spec"]["nodeSelector"] = {{kZone, "a"}, {"pool", "new"}};
   expectRollout();
 }
