@@ -83,7 +83,7 @@ data:
     import connections
     import volume
     import yaml
-    from decision import Adopt, Reset, Wait, decide
+    from decision import Adopt, Reset, SetAside, Wait, decide
     from scope import Object, Scope, cluster_id, member, parsed
 
     SETTINGS = "/recipe/patroni.yaml"
@@ -112,7 +112,6 @@ data:
             self.settings = settings
             self.data = pathlib.Path(settings["postgresql"]["data_dir"])
             self.began = time.monotonic()
-            self.initdb_lock = ""
             self.is_candidate = False
             self.may_be_copy = False
 
@@ -127,12 +126,9 @@ data:
                     return f"waiting for {resetting} to reset Patroni's ConfigMaps"
                 scope.finish_reset()
             if scope.owned and scope.me in scope.record.get("setAside", []):
-                volume.set_aside(self.data)
+                volume.set_aside(self.data, "another member has seeded the group")
                 scope.write_record(setAside=[name for name in scope.record["setAside"] if name != scope.me])
                 return self.prepare()
-            if (lock := scope.initdb_lock()) not in ("", self.initdb_lock):
-                # The new holder needs a moment to show on its pod that it runs initdb.
-                self.initdb_lock, self.began = lock, time.monotonic()
             facts = scope.facts(waited=time.monotonic() - self.began >= SECONDS_FOR_OTHER_MEMBERS)
             group = f"{facts.namespace}/{scope.group} (cluster {cluster_id()})"
             if (original := volume.recorded_group(self.data)) not in ("", group):
@@ -144,11 +140,13 @@ data:
                     scope.write_record()
                 case Reset(candidates):
                     self.reset(scope, candidates, set_aside=[])
+                case SetAside():
+                    volume.set_aside(self.data, "the creation of the database was interrupted")
                 case _:
                     scope.forget_copied_addresses()
                     volume.prepare(self.data)
                     volume.record_group(self.data, group)
-                    self.may_be_copy = original != group
+                    self.may_be_copy = original != group and bool(facts.database)
                     self.is_candidate = scope.me in facts.candidates
                     if (self.data / "backup_label").exists():
                         # The container has stopped between a clone and its first start. Some WAL may be missing.
@@ -301,7 +299,6 @@ data:
         timeline: int = 0
         running: bool = False  # Patroni has started in this pod.
         leads: bool = False
-        busy: bool = False  # Patroni runs PostgreSQL or initdb.
 
 
     @dataclass
@@ -321,7 +318,7 @@ data:
         owned: bool = False  # This group wrote them. They are neither copied nor left over.
         database: str = ""
         initializing: bool = False  # A member has taken Patroni's lock for initdb.
-        candidates: list[str] = field(default_factory=list)  # They are electing the first primary of restored data.
+        candidates: list[str] = field(default_factory=list)  # One of them becomes the first primary.
         last_primary: str = ""
         last_standbys: list[str] = field(default_factory=list)
         quorum: int = 0
@@ -345,9 +342,14 @@ data:
 
     @dataclass
     class Reset:
-        """Reset the ConfigMaps, so that one of the candidates becomes the primary."""
+        """Reset the ConfigMaps, so that one of the candidates becomes the primary. Without data, it runs initdb."""
 
         candidates: list[str]
+
+
+    @dataclass
+    class SetAside:
+        """Move this member's data directory away."""
 
 
     @dataclass
@@ -355,27 +357,34 @@ data:
         reason: str
 
 
-    Decision = Start | Adopt | Reset | Wait
+    Decision = Start | Adopt | Reset | SetAside | Wait
 
 
     def decide(facts: Facts) -> Decision:
         running = any(one.running for one in facts.members.values())
         if not facts.owned:
             return Adopt() if running else first_start(facts)
+        creators = set() if facts.database else set(facts.candidates) & set(facts.wanted)
+        if creators and facts.with_data().keys() <= creators:
+            return create(facts)
         data_remains = any(one.database == facts.database for one in facts.with_data().values())
-        return join(facts) if running or data_remains or not facts.database else first_start(facts)
+        return join(facts) if running or data_remains else first_start(facts)
+
+
+    def create(facts: Facts) -> Decision:
+        if facts.me not in facts.candidates:
+            return Wait(f"waiting for {facts.candidates[0]} to create the database. If it does not, its log says why")
+        # Patroni cannot resume an interrupted attempt. It would use half a database, and its lock never expires.
+        if facts.members[facts.me].database:
+            return SetAside()
+        return Reset([facts.me]) if facts.initializing else Start()
 
 
     def join(facts: Facts) -> Decision:
         mine = facts.members[facts.me].database
         if facts.candidates and facts.me not in facts.candidates:
-            return Wait(f"waiting for {' or '.join(facts.candidates)} to become the primary of the restored data")
-        if facts.initializing and not mine:
-            # The lock never expires, so a member that was stopped during initdb would block all members for good.
-            if facts.waited and not facts.with_data() and not any(one.busy for one in facts.members.values()):
-                return Reset([])
-            return Wait("waiting for another member to create the database")
-        if facts.database in ("", mine):
+            return Wait(f"waiting for {' or '.join(facts.candidates)} to become the first primary")
+        if mine and facts.database in ("", mine):
             return Start()
         if mine not in ("", DAMAGED):
             return Wait(
@@ -437,11 +446,12 @@ data:
 
 
     def start_without_data(facts: Facts) -> Decision:
+        has_served = facts.database or facts.last_primary
         for name in unreported(facts):
             held_back = is_held_back(name, facts)
             if name in facts.older_claims and held_back and facts.me not in facts.older_claims:
                 return Wait(f"the volume of {name} may have data. Set startup.policy to Parallel, so that its pod starts")
-            if not held_back and (name in facts.older_claims or facts.database or not facts.waited):
+            if not held_back and (name in facts.older_claims or has_served or not facts.waited):
                 return Wait(f"waiting for {name} to start, because its volume may have data")
         for name, one in facts.members.items():
             if one.database == DAMAGED:
@@ -456,7 +466,7 @@ data:
                 "all volumes are empty, but Patroni remembers a database. Restore a backup, or start an empty database: "
                 f"kubectl delete configmap -n {facts.namespace} -l cluster-name={facts.scope}"
             )
-        return Reset([])
+        return Reset([facts.me])
 
 
     def unreported(facts: Facts) -> list[str]:
@@ -552,10 +562,9 @@ data:
     def member(pod: Object) -> Member:
         report, running = parsed(pod, REPORT), runs_patroni(pod)
         leads = running and parsed(pod, "status").get("role") in ("primary", "master", "standby_leader")
-        busy = running and parsed(pod, "status").get("state") != "stopped"
         if report.get("uid") != pod["metadata"]["uid"]:
-            return Member(running=running, leads=leads, busy=busy)
-        return Member(True, report["database"], report["timeline"], running, leads, busy)
+            return Member(running=running, leads=leads)
+        return Member(True, report["database"], report["timeline"], running, leads)
 
 
     class Scope:
@@ -583,11 +592,6 @@ data:
 
         def is_member(self, pod: Object) -> bool:
             return label(pod, "stowage.dev/group") == self.group and label(pod, "stowage.dev/shard") == "0"
-
-        def initdb_lock(self) -> str:
-            """Returns a value that changes whenever a member takes Patroni's lock for initdb, or "" if the lock is free."""
-            metadata = self.config.get("metadata", {})
-            return str(metadata["resourceVersion"]) if metadata.get("annotations", {}).get("initialize") == "" else ""
 
         def refusal(self) -> str:
             """Returns the reason why this member must stay out of the scope, if there is one."""
@@ -653,7 +657,7 @@ data:
                 waited=waited,
                 owned=self.owned,
                 database=annotation(self.config, "initialize"),
-                initializing=bool(self.initdb_lock()),
+                initializing=self.config.get("metadata", {}).get("annotations", {}).get("initialize") == "",
                 candidates=self.record.get("candidates", []),
                 last_primary=annotation(self.sync, "leader"),
                 last_standbys=annotation(self.sync, "sync_standby").split(","),
@@ -690,7 +694,7 @@ data:
         def finish_reset(self) -> None:
             for suffix in ("leader", "failover", "sync"):
                 request("DELETE", f"configmaps/{self.name}-{suffix}")
-            if candidates := self.record.get("candidates"):
+            if annotation(self.config, "initialize") and (candidates := self.record.get("candidates")):
                 # To Patroni, this looks like a failed primary. It promotes a candidate only after comparing all of them.
                 quorum = str(len(candidates) - 1)
                 self.create("sync", {"leader": "restore", "sync_standby": ",".join(candidates), "quorum": quorum})
@@ -784,10 +788,10 @@ data:
             subprocess.run(["pg_ctl", "-D", data, f"--timeout={seconds}", *action], check=False)
 
 
-    def set_aside(data: pathlib.Path) -> None:
+    def set_aside(data: pathlib.Path, reason: str) -> None:
         if database(data):
             target = data.rename(f"{data}.{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}")
-            print(f"another member has seeded the group, so this member's data was moved to {target}", flush=True)
+            print(f"{reason}, so this member's data was moved to {target}", flush=True)
   client-role.sql: |
     -- Gives clients the role app, which is no superuser, and a database of that name. Without APP_PASSWORD, it does nothing.
     \set ON_ERROR_STOP on
@@ -931,7 +935,7 @@ spec:
           value=${value%%[\",\}]*}
         }
 
-        [ ! -s /tmp/waiting ] || fail "$(cat /tmp/waiting)"
+        [ ! -s /tmp/waiting ] || { check_user; fail "$(cat /tmp/waiting)"; }
         case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
         status=$(curl -fs --noproxy '*' "http://$api/patroni") || { check_volume; check_user; fail "Patroni does not answer"; }
         field state

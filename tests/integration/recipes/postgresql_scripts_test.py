@@ -17,7 +17,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(SOURCES / "startup"))
 import scope
 import volume
-from decision import DAMAGED, Adopt, Decision, Facts, Member, Reset, Start, decide
+from decision import DAMAGED, Adopt, Decision, Facts, Member, Reset, SetAside, Start, decide
 
 NAMES = A, B, C = ["db-0-0", "db-0-1", "db-0-2"]
 PENDING, EMPTY, DATA, OTHER = Member(), Member(True), Member(True, "7", 1), Member(True, "8", 1)
@@ -31,17 +31,28 @@ def first_of(*members: Member, **facts: object) -> Decision:
 
 class Decisions(unittest.TestCase):
     def test_a_new_group_starts_empty(self) -> None:
-        self.assertEqual(first_of(EMPTY, EMPTY, EMPTY, older_claims=NAMES, waited=False), Reset([]))
-        self.assertEqual(first_of(EMPTY, EMPTY, PENDING), Reset([]))
+        self.assertEqual(first_of(EMPTY, EMPTY, EMPTY, older_claims=NAMES, waited=False), Reset([A]))
+        self.assertEqual(first_of(EMPTY, EMPTY, PENDING), Reset([A]))
 
-    def test_only_an_abandoned_lock_for_initdb_is_released(self) -> None:
-        locked = {"owned": True, "initializing": True}
-        idle, busy = Member(True, running=True), Member(True, running=True, busy=True)
-        self.assertEqual(first_of(EMPTY, idle, idle, **locked), Reset([]))
-        self.assertIn("to create the database", first_of(EMPTY, idle, idle, **locked, waited=False).reason)
-        self.assertIn("to create the database", first_of(EMPTY, idle, busy, **locked).reason)
-        self.assertIn("to create the database", first_of(EMPTY, idle, DATA, **locked).reason)
-        self.assertEqual(first_of(DATA, idle, idle, **locked), Start())
+    def test_one_member_creates_the_database_and_repeats_an_interrupted_attempt(self) -> None:
+        mine = {"owned": True, "candidates": [A]}
+        self.assertEqual(first_of(EMPTY, EMPTY, PENDING, **mine), Start())
+        self.assertEqual(first_of(EMPTY, EMPTY, EMPTY, **mine, initializing=True), Reset([A]))
+        for half in (DATA, Member(True, DAMAGED)):
+            self.assertEqual(first_of(half, EMPTY, EMPTY, **mine, initializing=True), SetAside())
+        self.assertIn(f"{B} to create", first_of(EMPTY, PENDING, EMPTY, owned=True, candidates=[B]).reason)
+        self.assertEqual(first_of(EMPTY, EMPTY, EMPTY, owned=True, candidates=["db-0-3"]), Reset([A]))
+
+    def test_only_an_unfinished_database_is_set_aside(self) -> None:
+        self.assertEqual(first_of(DATA, EMPTY, EMPTY, owned=True, candidates=[A], database="7"), Start())
+        self.assertEqual(first_of(DATA, DATA, DATA, owned=True, initializing=True), Reset(NAMES))
+        self.assertIn(C, first_of(EMPTY, EMPTY, DATA, owned=True, candidates=[A]).reason)
+
+    def test_an_empty_member_waits_for_data_although_patroni_has_forgotten_the_database(self) -> None:
+        for facts in ({}, {"owned": True, "initializing": True}):
+            self.assertIn("may have data", first_of(EMPTY, PENDING, PENDING, last_primary=B, **facts).reason)
+        starting = dataclasses.replace(DATA, running=True)
+        self.assertIn("no primary", first_of(EMPTY, starting, DATA, owned=True).reason)
 
     def test_no_empty_database_starts_where_there_may_be_data(self) -> None:
         self.assertIn(C, first_of(EMPTY, EMPTY, PENDING, older_claims=[C]).reason)
@@ -82,7 +93,7 @@ class Decisions(unittest.TestCase):
 
     def test_an_ordered_startup_does_not_wait_for_later_members(self) -> None:
         self.assertEqual(first_of(DATA, ordered_startup=True, older_claims=NAMES), Reset([A]))
-        self.assertEqual(first_of(EMPTY, ordered_startup=True, older_claims=NAMES), Reset([]))
+        self.assertEqual(first_of(EMPTY, ordered_startup=True, older_claims=NAMES), Reset([A]))
         self.assertIn("Parallel", first_of(EMPTY, ordered_startup=True, older_claims=[B]).reason)
         self.assertIn("seed.sh", first_of(DATA, ordered_startup=True, older_claims=NAMES, **LEFT_OVER).reason)
 

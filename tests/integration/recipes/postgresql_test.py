@@ -91,26 +91,43 @@ class Postgresql(unittest.TestCase):
         self.assertEqual(self.cluster.violations, [])
         print(f"0 of {sum(len(writer.acknowledged) for writer in writers)} writes lost in the update", flush=True)
 
-    def test_an_unknown_user_id_is_named_and_its_lock_is_released(self) -> None:
+    def test_an_unknown_user_id_is_named(self) -> None:
         group = Group(self.cluster, "postgresql", namespace="unknown-user")
         group.change = lambda objects: objects[-1]["spec"]["template"]["spec"]["securityContext"].update(runAsUser=4321)
         group.create_namespace()
         self.addCleanup(group.delete)
         group.submit()
         await_message(group, "user ID 4321.*Set runAsUser")
-        config = ("configmap", "postgresql-config", "-n", group.namespace)
-
-        def is_reset() -> bool:
-            annotations = self.cluster.kubectl(
-                "get", *config, "--ignore-not-found", "-o=jsonpath={.metadata.annotations}"
-            )
-            return "groupUID" in annotations and not re.search("resetBy|initialize", annotations)
-
-        wait_for("Patroni may run initdb, but nobody does", is_reset, PATIENCE)
-        # A member that is stopped during initdb leaves this lock behind.
-        self.cluster.kubectl("annotate", *config, "--overwrite", "initialize=")
         group.change = lambda objects: None
         group.apply()
+
+    def test_an_interrupted_creation_starts_again(self) -> None:
+        def stall(objects: list[Object]) -> None:
+            files = next(one for one in objects if one["kind"] == "ConfigMap")["data"]
+            files["client-role.sql"] = "\\! touch /data/stalled\nSELECT pg_sleep(3600);"
+
+        group = Group(self.cluster, "postgresql", namespace="interrupted")
+        group.change = stall
+        group.create_namespace()
+        self.addCleanup(group.delete)
+        self.cluster.shell(f"examples/create-secret.sh {group.namespace} postgresql-app password")
+        group.submit()
+        creator = await_message(group, r"waiting for (\S+) to create the database")[1]
+        _, folder = self.cluster.volume(group.namespace, f"data-{creator}")
+        wait_for("initdb is done, but the roles are missing", (folder / "stalled").exists, PATIENCE)
+        (folder / "stalled").unlink()
+        # A member that is killed earlier in initdb has no pg_control.
+        node = self.cluster.get(f"/api/v1/namespaces/{group.namespace}/pods/{creator}")["spec"]["nodeName"]
+        self.cluster.tell_nodes("nodes", node, "kill")
+        (folder / "pgdata/global/pg_control").unlink()
+        self.cluster.tell_nodes("nodes", node, "restore")
+        wait_for("the second attempt has got as far", (folder / "stalled").exists, PATIENCE)
+        group.change = lambda objects: None
+        group.submit()
+        self.cluster.kubectl("delete", "pod", creator, "-n", group.namespace)
+        group.await_rest()
+        self.assertEqual(query(group, "SELECT datname FROM pg_database WHERE datname = 'app'"), ["app"])
+        self.assertEqual(len(list(folder.glob("pgdata.*"))), 2)
 
     def test_clone_that_never_started_and_a_stale_lock_do_no_harm(self) -> None:
         group = self.group

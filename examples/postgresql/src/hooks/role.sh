@@ -22,7 +22,7 @@ field() {
   value=${value%%[\",\}]*}
 }
 
-[ ! -s /tmp/waiting ] || fail "$(cat /tmp/waiting)"
+[ ! -s /tmp/waiting ] || { check_user; fail "$(cat /tmp/waiting)"; }
 case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
 status=$(curl -fs --noproxy '*' "http://$api/patroni") || { check_volume; check_user; fail "Patroni does not answer"; }
 field state

@@ -18,7 +18,6 @@ class Member:
     timeline: int = 0
     running: bool = False  # Patroni has started in this pod.
     leads: bool = False
-    busy: bool = False  # Patroni runs PostgreSQL or initdb.
 
 
 @dataclass
@@ -38,7 +37,7 @@ class Facts:
     owned: bool = False  # This group wrote them. They are neither copied nor left over.
     database: str = ""
     initializing: bool = False  # A member has taken Patroni's lock for initdb.
-    candidates: list[str] = field(default_factory=list)  # They are electing the first primary of restored data.
+    candidates: list[str] = field(default_factory=list)  # One of them becomes the first primary.
     last_primary: str = ""
     last_standbys: list[str] = field(default_factory=list)
     quorum: int = 0
@@ -62,9 +61,14 @@ class Adopt:
 
 @dataclass
 class Reset:
-    """Reset the ConfigMaps, so that one of the candidates becomes the primary."""
+    """Reset the ConfigMaps, so that one of the candidates becomes the primary. Without data, it runs initdb."""
 
     candidates: list[str]
+
+
+@dataclass
+class SetAside:
+    """Move this member's data directory away."""
 
 
 @dataclass
@@ -72,27 +76,34 @@ class Wait:
     reason: str
 
 
-Decision = Start | Adopt | Reset | Wait
+Decision = Start | Adopt | Reset | SetAside | Wait
 
 
 def decide(facts: Facts) -> Decision:
     running = any(one.running for one in facts.members.values())
     if not facts.owned:
         return Adopt() if running else first_start(facts)
+    creators = set() if facts.database else set(facts.candidates) & set(facts.wanted)
+    if creators and facts.with_data().keys() <= creators:
+        return create(facts)
     data_remains = any(one.database == facts.database for one in facts.with_data().values())
-    return join(facts) if running or data_remains or not facts.database else first_start(facts)
+    return join(facts) if running or data_remains else first_start(facts)
+
+
+def create(facts: Facts) -> Decision:
+    if facts.me not in facts.candidates:
+        return Wait(f"waiting for {facts.candidates[0]} to create the database. If it does not, its log says why")
+    # Patroni cannot resume an interrupted attempt. It would use half a database, and its lock never expires.
+    if facts.members[facts.me].database:
+        return SetAside()
+    return Reset([facts.me]) if facts.initializing else Start()
 
 
 def join(facts: Facts) -> Decision:
     mine = facts.members[facts.me].database
     if facts.candidates and facts.me not in facts.candidates:
-        return Wait(f"waiting for {' or '.join(facts.candidates)} to become the primary of the restored data")
-    if facts.initializing and not mine:
-        # The lock never expires, so a member that was stopped during initdb would block all members for good.
-        if facts.waited and not facts.with_data() and not any(one.busy for one in facts.members.values()):
-            return Reset([])
-        return Wait("waiting for another member to create the database")
-    if facts.database in ("", mine):
+        return Wait(f"waiting for {' or '.join(facts.candidates)} to become the first primary")
+    if mine and facts.database in ("", mine):
         return Start()
     if mine not in ("", DAMAGED):
         return Wait(
@@ -154,11 +165,12 @@ def can_start_without(missing: list[str], facts: Facts) -> bool:
 
 
 def start_without_data(facts: Facts) -> Decision:
+    has_served = facts.database or facts.last_primary
     for name in unreported(facts):
         held_back = is_held_back(name, facts)
         if name in facts.older_claims and held_back and facts.me not in facts.older_claims:
             return Wait(f"the volume of {name} may have data. Set startup.policy to Parallel, so that its pod starts")
-        if not held_back and (name in facts.older_claims or facts.database or not facts.waited):
+        if not held_back and (name in facts.older_claims or has_served or not facts.waited):
             return Wait(f"waiting for {name} to start, because its volume may have data")
     for name, one in facts.members.items():
         if one.database == DAMAGED:
@@ -173,7 +185,7 @@ def start_without_data(facts: Facts) -> Decision:
             "all volumes are empty, but Patroni remembers a database. Restore a backup, or start an empty database: "
             f"kubectl delete configmap -n {facts.namespace} -l cluster-name={facts.scope}"
         )
-    return Reset([])
+    return Reset([facts.me])
 
 
 def unreported(facts: Facts) -> list[str]:

@@ -83,10 +83,9 @@ def runs_patroni(pod: Object) -> bool:
 def member(pod: Object) -> Member:
     report, running = parsed(pod, REPORT), runs_patroni(pod)
     leads = running and parsed(pod, "status").get("role") in ("primary", "master", "standby_leader")
-    busy = running and parsed(pod, "status").get("state") != "stopped"
     if report.get("uid") != pod["metadata"]["uid"]:
-        return Member(running=running, leads=leads, busy=busy)
-    return Member(True, report["database"], report["timeline"], running, leads, busy)
+        return Member(running=running, leads=leads)
+    return Member(True, report["database"], report["timeline"], running, leads)
 
 
 class Scope:
@@ -114,11 +113,6 @@ class Scope:
 
     def is_member(self, pod: Object) -> bool:
         return label(pod, "stowage.dev/group") == self.group and label(pod, "stowage.dev/shard") == "0"
-
-    def initdb_lock(self) -> str:
-        """Returns a value that changes whenever a member takes Patroni's lock for initdb, or "" if the lock is free."""
-        metadata = self.config.get("metadata", {})
-        return str(metadata["resourceVersion"]) if metadata.get("annotations", {}).get("initialize") == "" else ""
 
     def refusal(self) -> str:
         """Returns the reason why this member must stay out of the scope, if there is one."""
@@ -184,7 +178,7 @@ class Scope:
             waited=waited,
             owned=self.owned,
             database=annotation(self.config, "initialize"),
-            initializing=bool(self.initdb_lock()),
+            initializing=self.config.get("metadata", {}).get("annotations", {}).get("initialize") == "",
             candidates=self.record.get("candidates", []),
             last_primary=annotation(self.sync, "leader"),
             last_standbys=annotation(self.sync, "sync_standby").split(","),
@@ -221,7 +215,7 @@ class Scope:
     def finish_reset(self) -> None:
         for suffix in ("leader", "failover", "sync"):
             request("DELETE", f"configmaps/{self.name}-{suffix}")
-        if candidates := self.record.get("candidates"):
+        if annotation(self.config, "initialize") and (candidates := self.record.get("candidates")):
             # To Patroni, this looks like a failed primary. It promotes a candidate only after comparing all of them.
             quorum = str(len(candidates) - 1)
             self.create("sync", {"leader": "restore", "sync_standby": ",".join(candidates), "quorum": quorum})

@@ -12,7 +12,7 @@ from collections.abc import Callable
 import connections
 import volume
 import yaml
-from decision import Adopt, Reset, Wait, decide
+from decision import Adopt, Reset, SetAside, Wait, decide
 from scope import Object, Scope, cluster_id, member, parsed
 
 SETTINGS = "/recipe/patroni.yaml"
@@ -41,7 +41,6 @@ class Startup:
         self.settings = settings
         self.data = pathlib.Path(settings["postgresql"]["data_dir"])
         self.began = time.monotonic()
-        self.initdb_lock = ""
         self.is_candidate = False
         self.may_be_copy = False
 
@@ -56,12 +55,9 @@ class Startup:
                 return f"waiting for {resetting} to reset Patroni's ConfigMaps"
             scope.finish_reset()
         if scope.owned and scope.me in scope.record.get("setAside", []):
-            volume.set_aside(self.data)
+            volume.set_aside(self.data, "another member has seeded the group")
             scope.write_record(setAside=[name for name in scope.record["setAside"] if name != scope.me])
             return self.prepare()
-        if (lock := scope.initdb_lock()) not in ("", self.initdb_lock):
-            # The new holder needs a moment to show on its pod that it runs initdb.
-            self.initdb_lock, self.began = lock, time.monotonic()
         facts = scope.facts(waited=time.monotonic() - self.began >= SECONDS_FOR_OTHER_MEMBERS)
         group = f"{facts.namespace}/{scope.group} (cluster {cluster_id()})"
         if (original := volume.recorded_group(self.data)) not in ("", group):
@@ -73,11 +69,13 @@ class Startup:
                 scope.write_record()
             case Reset(candidates):
                 self.reset(scope, candidates, set_aside=[])
+            case SetAside():
+                volume.set_aside(self.data, "the creation of the database was interrupted")
             case _:
                 scope.forget_copied_addresses()
                 volume.prepare(self.data)
                 volume.record_group(self.data, group)
-                self.may_be_copy = original != group
+                self.may_be_copy = original != group and bool(facts.database)
                 self.is_candidate = scope.me in facts.candidates
                 if (self.data / "backup_label").exists():
                     # The container has stopped between a clone and its first start. Some WAL may be missing.

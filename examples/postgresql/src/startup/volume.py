@@ -86,7 +86,7 @@ def recover_as_standby(data: pathlib.Path, seconds: int) -> None:
         subprocess.run(["pg_ctl", "-D", data, f"--timeout={seconds}", *action], check=False)
 
 
-def set_aside(data: pathlib.Path) -> None:
+def set_aside(data: pathlib.Path, reason: str) -> None:
     if database(data):
         target = data.rename(f"{data}.{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}")
-        print(f"another member has seeded the group, so this member's data was moved to {target}", flush=True)
+        print(f"{reason}, so this member's data was moved to {target}", flush=True)
