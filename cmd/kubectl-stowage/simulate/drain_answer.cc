@@ -40,7 +40,8 @@ constexpr auto kCauseWords = std::to_array<CauseWords>({
      "Repair its node or finalizer, or drain with --skip-wait-for-delete-timeout."},
     {"SeveralBudgets", "More than one budget", "Keep one for each pod."},
     {"StrictBudget", "The budget allows no eviction",
-     "Use the operator's maintenance mode, or relax it and accept the restart."},
+     "If an operator runs it, use its maintenance mode. Or relax the budget and accept the "
+     "restart."},
     {"StrictBudget", "The budget of an operator allows no eviction",
      "Use the operator's maintenance mode."},
     {"BudgetOfPrimary", "A budget protects the primary",
