@@ -73,6 +73,9 @@ compile() {
   folder="$(module_folder)"
   # Disable optimisation for these tools, because they take far longer to compile than to run.
   case "$module" in */descheduler | */karpenter | */kueue) flags+=('-gcflags=all=-dwarf=false -N -l') ;; esac
+  # The descheduler's kube-openapi uses a draft of encoding/json/v2 that Go 1.27 no longer has.
+  local -x GOEXPERIMENT=
+  [[ $module != */descheduler ]] || GOEXPERIMENT=nojsonv2
   build_go_binary "$folder" "./$package" "$pinned" '-s -w' 'some minutes on 2 cores' "${flags[@]}"
 }
 
