@@ -187,6 +187,11 @@ class Pages(unittest.TestCase):
         page, heading = pages.LOG_PAGE, "Remove the example"
         self.reader.stumble(page, START, "create namespace")
         self.assertNotIn("kubectl delete", "".join(self.reader.stumble(page, heading).commands))
+        # The example must neither bind nor delete a ClusterRole that somebody else has given this name.
+        self.cluster.kubectl("create", "clusterrole", "replicated-log", "--verb=get", "--resource=pods")
+        self.reader.stumble(page, START)
+        self.assertNotIn("kubectl delete", "".join(self.reader.stumble(page, heading).commands))
+        self.cluster.kubectl("delete", "clusterrole,namespace", "replicated-log")
         self.start(page, "log", "replicated-log")
         self.assertIn("hello", self.reader.follow(page, START, 1))
         self.reader.follow(page, heading)
