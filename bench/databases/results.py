@@ -5,6 +5,7 @@ import itertools
 import json
 import pathlib
 import statistics
+from typing import Literal
 
 GROUP = "group"
 POLICIES = ("Parallel", "OrderedReady")
@@ -88,6 +89,11 @@ class Comparison:
     ours: Summary
     theirs: Summary
 
+    @property
+    def through_service(self) -> float:
+        """The seconds without writes of the group's stock client, as a mean of the runs."""
+        return round(statistics.mean(sum(run.service_gaps or []) for run in self.runs), 1)
+
 
 def compare(results: list[Result], systems: dict[str, str], situations: dict[str, str]) -> list[Comparison]:
     """Uses only the runs that all sides have. The dictionaries hold titles."""
@@ -118,13 +124,12 @@ def table_of_cases(comparisons: list[Comparison]) -> str:
 
     def cells(each: Comparison) -> list[str]:
         ours, theirs = each.ours, each.theirs
-        service = [sum(run.service_gaps) for run in each.runs if run.service_gaps is not None]
         return [
             each.system,
             each.situation,
             ", ".join(str(run.leaders[0]) for run in each.runs),
             f"{ours.without_writes:.1f} : {theirs.without_writes:.1f}",
-            f"{statistics.mean(service):.1f}" if service else "",
+            f"{each.through_service:.1f}",
             f"{ours.lost} : {theirs.lost}",
             f"{ours.moves:.2g} : {theirs.moves:.2g}",
             f"{ours.steps:.2g} : {theirs.steps:.2g}",
@@ -135,19 +140,20 @@ def table_of_cases(comparisons: list[Comparison]) -> str:
     return table(headings, [cells(each) for each in comparisons])
 
 
-def table_of_situations(comparisons: list[Comparison]) -> str:
-    """Adds up the systems."""
+def table_of_sums(comparisons: list[Comparison], field: Literal["situation", "system"]) -> str:
+    """Has a row for each value of the field, which adds up the comparisons with that value."""
 
     def cells(title: str, chosen: list[Comparison]) -> list[str]:
         sides = ([each.ours for each in chosen], [each.theirs for each in chosen])
         return [
             title,
             " : ".join(f"{sum(each.without_writes for each in side):.1f}" for side in sides),
+            f"{sum(each.through_service for each in chosen):.1f}",
             " : ".join(f"{sum(each.lost for each in side)}" for side in sides),
             " : ".join(f"{sum(each.seconds for each in side):,.0f}" for side in sides),
         ]
 
-    titles = dict.fromkeys(each.situation for each in comparisons)
-    rows = [cells(title, [each for each in comparisons if each.situation == title]) for title in titles]
-    headings = ["situation", "seconds without writes", "writes lost", "duration in seconds"]
+    titles = dict.fromkeys(getattr(each, field) for each in comparisons)
+    rows = [cells(title, [each for each in comparisons if getattr(each, field) == title]) for title in titles]
+    headings = [field, "seconds without writes", "through the Service", "writes lost", "duration in seconds"]
     return table(headings, [*rows, cells("all", comparisons)])

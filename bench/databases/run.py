@@ -173,7 +173,9 @@ def main() -> None:
     measured = results.load(given.out)
     print("\nCells with a colon are StatefulGroup : StatefulSet. A row needs the results of all three sides.\n")
     comparisons = results.compare(measured, SYSTEMS, {name: title for name, (title, _) in SITUATIONS.items()})
-    print(results.table_of_cases(comparisons), results.table_of_situations(comparisons), sep="\n\n")
+    print(results.table_of_cases(comparisons))
+    for field in ("system", "situation"):
+        print(f"\n{results.table_of_sums(comparisons, field)}")
     if failed := missing():
         sys.exit(f"error: {len(failed)} cases did not end, as printed above. Run the same command to try them again.")
     if any(result.lost for result in measured if result.case.side == GROUP):
