@@ -70,11 +70,15 @@ std::string hookMessageOf(const Member& member, const kubeapi::StatefulGroup& gr
   return {};
 }
 
-std::string noteOf(const Member& member, const kubeapi::StatefulGroup& group, base::WallTime now) {
+std::string noteOf(const Member& member, const statefulgroup::Observed& observed,
+                   base::WallTime now) {
+  const auto& group = *observed.group;
   if (!member.other_owner.empty()) return "the pod of that name belongs to " + member.other_owner;
   if (!member.hasPod()) return member.wanted ? "" : "only its claims are left";
   std::vector<std::string> parts;
-  if (!member.wanted) parts.emplace_back("not wanted any more");
+  // A steered group knows from its StatefulSet which members are wanted.
+  if (!member.wanted && (observed.statefulset || !group.spec.steers()))
+    parts.emplace_back("not wanted any more");
   if (member.replacement_asked) parts.emplace_back("a new pod was requested");
   if (member.wanted && member.revisions.pod != group.status.update_revision &&
       statefulgroup::isHeld(group.spec, member.replica))
@@ -96,10 +100,10 @@ std::string noteOf(const Member& member, const kubeapi::StatefulGroup& group, ba
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-MemberReport memberReport(const Member& member, const kubeapi::StatefulGroup& group,
+MemberReport memberReport(const Member& member, const statefulgroup::Observed& observed,
                           base::WallTime now) {
   MemberReport report;
-  report.pod = statefulgroup::Names(group).pod(member.replica);
+  report.pod = statefulgroup::Names(*observed.group).pod(member.replica);
   report.ordinal = member.replica.ordinal;
   report.state = member.available() && member.agent.behind ? "behind" : text(member.phase);
   report.target = member.revisions.target.str();
@@ -112,7 +116,7 @@ MemberReport memberReport(const Member& member, const kubeapi::StatefulGroup& gr
     if (ready != nullptr && ready->status != "True" && ready->last_transition_time)
       report.unready = now - *ready->last_transition_time;
   }
-  report.note = noteOf(member, group, now);
+  report.note = noteOf(member, observed, now);
   return report;
 }
 
@@ -135,7 +139,7 @@ ShardReport shardReport(const ShardView& shard, const statefulgroup::ObservedBud
     if (member.hasPod() && member.operation && report.doing.empty())
       report.doing =
           fmt::format("{}: {}", names.pod(member.replica), describeOperation(member, now));
-    report.members.push_back(memberReport(member, group, now));
+    report.members.push_back(memberReport(member, observed, now));
   }
   for (const auto& status : group.status.shards) {
     if (status.index != shard.index) continue;
