@@ -83,7 +83,7 @@ data:
     import connections
     import volume
     import yaml
-    from decision import Adopt, Reset, SetAside, Wait, decide
+    from decision import Adopt, CloneAgain, Reset, SetAside, Wait, decide
     from scope import Object, Scope, cluster_id, member, parsed
 
     SETTINGS = "/recipe/patroni.yaml"
@@ -142,6 +142,8 @@ data:
                     self.reset(scope, candidates, set_aside=[])
                 case SetAside():
                     volume.set_aside(self.data, "the creation of the database was interrupted")
+                case CloneAgain():
+                    volume.clear_incomplete(self.data)
                 case _:
                     scope.forget_copied_addresses()
                     volume.prepare(self.data)
@@ -353,11 +355,16 @@ data:
 
 
     @dataclass
+    class CloneAgain:
+        """Clear this member's incomplete data directory, so that Patroni clones the primary."""
+
+
+    @dataclass
     class Wait:
         reason: str
 
 
-    Decision = Start | Adopt | Reset | SetAside | Wait
+    Decision = Start | Adopt | Reset | SetAside | CloneAgain | Wait
 
 
     def decide(facts: Facts) -> Decision:
@@ -384,6 +391,10 @@ data:
         mine = facts.members[facts.me].database
         if facts.candidates and facts.me not in facts.candidates:
             return Wait(f"waiting for {' or '.join(facts.candidates)} to become the first primary")
+        has_primary = any(one.leads for one in facts.members.values())
+        # Patroni cannot resume an interrupted clone, and clones only into an empty directory.
+        if mine == DAMAGED and has_primary:
+            return CloneAgain()
         if mine and facts.database in ("", mine):
             return Start()
         if mine not in ("", DAMAGED):
@@ -392,7 +403,7 @@ data:
                 f"clone the primary: {facts.command(facts.me, f'mv /data/pgdata /data/pgdata.{mine}')}"
             )
         # An empty member waits here, because Patroni would run initdb if somebody deleted its ConfigMaps.
-        if any(one.leads for one in facts.members.values()):
+        if has_primary:
             return Start()
         holders = list(facts.with_data())
         if len(holders) == 1 and facts.waited and not unreported(facts):
@@ -706,6 +717,7 @@ data:
     import json
     import pathlib
     import re
+    import shutil
     import subprocess
     import sys
     import time
@@ -786,6 +798,16 @@ data:
         # If this fails, Patroni starts PostgreSQL in its own way and reports the cause.
         for action in (["start", "-o", "-c listen_addresses="], ["stop"]):
             subprocess.run(["pg_ctl", "-D", data, f"--timeout={seconds}", *action], check=False)
+
+
+    def clear_incomplete(data: pathlib.Path) -> None:
+        """Deletes a part of a clone, because the volume may not hold two copies. Other data may be somebody's last copy."""
+        # pg_basebackup writes backup_label first, and pg_control last.
+        if (data / "backup_label").exists():
+            print("the clone of the primary was interrupted, so it starts again", flush=True)
+            shutil.rmtree(data)
+        else:
+            set_aside(data, "global/pg_control is missing")
 
 
     def set_aside(data: pathlib.Path, reason: str) -> None:

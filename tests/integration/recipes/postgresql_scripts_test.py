@@ -17,7 +17,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(SOURCES / "startup"))
 import scope
 import volume
-from decision import DAMAGED, Adopt, Decision, Facts, Member, Reset, SetAside, Start, decide
+from decision import DAMAGED, Adopt, CloneAgain, Decision, Facts, Member, Reset, SetAside, Start, decide
 
 NAMES = A, B, C = ["db-0-0", "db-0-1", "db-0-2"]
 PENDING, EMPTY, DATA, OTHER = Member(), Member(True), Member(True, "7", 1), Member(True, "8", 1)
@@ -47,6 +47,11 @@ class Decisions(unittest.TestCase):
         self.assertEqual(first_of(DATA, EMPTY, EMPTY, owned=True, candidates=[A], database="7"), Start())
         self.assertEqual(first_of(DATA, DATA, DATA, owned=True, initializing=True), Reset(NAMES))
         self.assertIn(C, first_of(EMPTY, EMPTY, DATA, owned=True, candidates=[A]).reason)
+
+    def test_incomplete_data_is_replaced_only_if_there_is_a_primary(self) -> None:
+        half = Member(True, DAMAGED)
+        self.assertEqual(first_of(half, DATA, PRIMARY, **LEFT_OVER, owned=True), CloneAgain())
+        self.assertIn("no primary", first_of(half, DATA, DATA, **LEFT_OVER, owned=True).reason)
 
     def test_an_empty_member_waits_for_data_although_patroni_has_forgotten_the_database(self) -> None:
         for facts in ({}, {"owned": True, "initializing": True}):

@@ -147,6 +147,26 @@ class Postgresql(unittest.TestCase):
         wait_for("the standby streams again", lambda: len(query(group, streaming)) == 2, PATIENCE, 1)
         group.await_rest()
 
+    def test_clone_that_was_interrupted_starts_again(self) -> None:
+        group = self.group
+        group.apply()
+        _, standby, _ = group.members()
+        name, node = standby["metadata"]["name"], standby["spec"]["nodeName"]
+        _, folder = self.cluster.volume(group.namespace, f"data-{name}")
+        control, before = folder / "pgdata/global/pg_control", len(list(folder.glob("pgdata.*")))
+        streaming = "SELECT 1 FROM pg_stat_replication WHERE state = 'streaming' AND application_name LIKE 'orders%'"
+        # Only what pg_basebackup has left is deleted.
+        for is_clone, kept in ((True, 0), (False, 1)):
+            self.cluster.tell_nodes("nodes", node, "kill")
+            control.unlink()
+            if is_clone:
+                (folder / "pgdata/backup_label").touch()
+            self.cluster.tell_nodes("nodes", node, "restore")
+            wait_for("the standby has cloned the primary", control.exists, PATIENCE)
+            wait_for("the standby streams again", lambda: len(query(group, streaming)) == 2, PATIENCE, 1)
+            group.await_rest()
+            self.assertEqual(len(list(folder.glob("pgdata.*"))), before + kept)
+
     def test_copy_with_a_subscription_waits(self) -> None:
         group, copy = self.group, Group(self.cluster, "postgresql", "orders", "subscriber", replicas=1)
         group.apply()

@@ -72,11 +72,16 @@ class SetAside:
 
 
 @dataclass
+class CloneAgain:
+    """Clear this member's incomplete data directory, so that Patroni clones the primary."""
+
+
+@dataclass
 class Wait:
     reason: str
 
 
-Decision = Start | Adopt | Reset | SetAside | Wait
+Decision = Start | Adopt | Reset | SetAside | CloneAgain | Wait
 
 
 def decide(facts: Facts) -> Decision:
@@ -103,6 +108,10 @@ def join(facts: Facts) -> Decision:
     mine = facts.members[facts.me].database
     if facts.candidates and facts.me not in facts.candidates:
         return Wait(f"waiting for {' or '.join(facts.candidates)} to become the first primary")
+    has_primary = any(one.leads for one in facts.members.values())
+    # Patroni cannot resume an interrupted clone, and clones only into an empty directory.
+    if mine == DAMAGED and has_primary:
+        return CloneAgain()
     if mine and facts.database in ("", mine):
         return Start()
     if mine not in ("", DAMAGED):
@@ -111,7 +120,7 @@ def join(facts: Facts) -> Decision:
             f"clone the primary: {facts.command(facts.me, f'mv /data/pgdata /data/pgdata.{mine}')}"
         )
     # An empty member waits here, because Patroni would run initdb if somebody deleted its ConfigMaps.
-    if any(one.leads for one in facts.members.values()):
+    if has_primary:
         return Start()
     holders = list(facts.with_data())
     if len(holders) == 1 and facts.waited and not unreported(facts):

@@ -12,7 +12,7 @@ from collections.abc import Callable
 import connections
 import volume
 import yaml
-from decision import Adopt, Reset, SetAside, Wait, decide
+from decision import Adopt, CloneAgain, Reset, SetAside, Wait, decide
 from scope import Object, Scope, cluster_id, member, parsed
 
 SETTINGS = "/recipe/patroni.yaml"
@@ -71,6 +71,8 @@ class Startup:
                 self.reset(scope, candidates, set_aside=[])
             case SetAside():
                 volume.set_aside(self.data, "the creation of the database was interrupted")
+            case CloneAgain():
+                volume.clear_incomplete(self.data)
             case _:
                 scope.forget_copied_addresses()
                 volume.prepare(self.data)

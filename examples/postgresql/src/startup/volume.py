@@ -4,6 +4,7 @@ import contextlib
 import json
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import time
@@ -84,6 +85,16 @@ def recover_as_standby(data: pathlib.Path, seconds: int) -> None:
     # If this fails, Patroni starts PostgreSQL in its own way and reports the cause.
     for action in (["start", "-o", "-c listen_addresses="], ["stop"]):
         subprocess.run(["pg_ctl", "-D", data, f"--timeout={seconds}", *action], check=False)
+
+
+def clear_incomplete(data: pathlib.Path) -> None:
+    """Deletes a part of a clone, because the volume may not hold two copies. Other data may be somebody's last copy."""
+    # pg_basebackup writes backup_label first, and pg_control last.
+    if (data / "backup_label").exists():
+        print("the clone of the primary was interrupted, so it starts again", flush=True)
+        shutil.rmtree(data)
+    else:
+        set_aside(data, "global/pg_control is missing")
 
 
 def set_aside(data: pathlib.Path, reason: str) -> None:
