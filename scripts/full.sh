@@ -125,6 +125,7 @@ faults() {
     queued_step "faults-partitions-$system" env STOWAGE_RECIPES="$system" "$test" "$BUILD" Partitions
   done
   queued_step faults-valkey-alone "$test" "$BUILD" ValkeyAlone
+  queued_step faults-zookeeper-alone "$test" "$BUILD" ZookeeperAlone
   queued_step faults-former "$test" "$BUILD" FormerValkey
   wait
   # A step in the background cannot set the status.

@@ -138,11 +138,13 @@ data:
       printf '%s\n' authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider quorum.auth.enableSasl=true \
         "quorum.auth.learnerRequireSasl=$sends" "quorum.auth.serverRequireSasl=$requires" \
         "sessionRequireClientSASLAuth=$requires" >> "$1"
-      export SERVER_JVMFLAGS="-Djava.security.auth.login.config=/tmp/server.jaas ${SERVER_JVMFLAGS:-}"
+      # FIPS mode is on by default, and disables the mechanism DIGEST-MD5.
+      export SERVER_JVMFLAGS="-Dzookeeper.fips-mode=false -Djava.security.auth.login.config=/tmp/server.jaas ${SERVER_JVMFLAGS:-}"
     }
   cli.sh: |
     # Runs zkCli.sh with the client's login, if this member has one.
-    [[ ! -e /tmp/client.jaas ]] || export CLIENT_JVMFLAGS="-Djava.security.auth.login.config=/tmp/client.jaas ${CLIENT_JVMFLAGS:-}"
+    [[ ! -e /tmp/client.jaas ]] ||
+      export CLIENT_JVMFLAGS="-Dzookeeper.fips-mode=false -Djava.security.auth.login.config=/tmp/client.jaas ${CLIENT_JVMFLAGS:-}"
     exec zkCli.sh "$@"
   volume.sh: |
     # What the volume holds. The host names in its configuration tell whose volume it is.
@@ -547,7 +549,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: zookeeper
-        image: docker.io/library/zookeeper:3.8.6
+        image: docker.io/library/zookeeper:3.9.7
         command: [bash, -e, /recipe/start.sh]
         env:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

@@ -5,7 +5,7 @@ usage: databases.py NAME...
 
   valkey          Valkey with Sentinel, from conda-forge
   postgresql      PostgreSQL from conda-forge, and Patroni from PyPI
-  zookeeper       start scripts for Debian's package zookeeper
+  zookeeper       ZooKeeper from Maven Central, with the start scripts of Debian's package zookeeper
   clients         the Python clients of all three, from PyPI
   nats            the NATS server, compiled with Go
   kafka           Kafka's server, from Maven Central
@@ -34,10 +34,18 @@ PYPI = {
 # NATS has the version of the chart that examples/charts names, and Kafka its minor version.
 NATS = "github.com/nats-io/nats-server/v2@v2.14.2"
 KAFKA = ["org.apache.kafka:kafka_2.13:4.0.1", "org.slf4j:slf4j-simple:1.7.36"]
+# ZooKeeper has the version of the image in examples/. Debian's version can lose acknowledged writes.
+ZOOKEEPER = [
+    "org.apache.zookeeper:zookeeper:3.9.7",
+    "org.slf4j:slf4j-simple:2.0.13",
+    "commons-cli:commons-cli:1.5.0",
+    "io.dropwizard.metrics:metrics-core:4.1.12.1",
+    "org.xerial.snappy:snappy-java:1.1.10.5",
+]
 # The tests start many short-lived JVMs, for which the optimising compiler costs more than it saves.
 JAVA_FLAGS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData"
 NAMES = ("valkey", "postgresql", "zookeeper", "clients", "nats", "kafka", "stream-clients")
-ZOOKEEPER = pathlib.Path("/usr/share/zookeeper/bin")
+ZOOKEEPER_SCRIPTS = pathlib.Path("/usr/share/zookeeper/bin")
 
 
 def call(*words: object) -> None:
@@ -46,23 +54,35 @@ def call(*words: object) -> None:
         sys.exit(f"error: {' '.join(done.args)} failed:\n{done.stdout}{done.stderr}")
 
 
-def write_java(folder: pathlib.Path, java: str) -> None:
+def install_jars(folder: pathlib.Path, artifacts: list[str]) -> None:
+    java = shutil.which("java")
+    if not java or not shutil.which("mvn"):
+        sys.exit(f"error: {artifacts[0]} needs Java 25 and Maven 3.10. Put java and mvn on the PATH.")
+    downloads.say(f"installing {' '.join(artifacts)}")
+    names = "<groupId>{}</groupId><artifactId>{}</artifactId><version>{}</version>"
+    needed = "".join(f"<dependency>{names.format(*one.split(':'))}</dependency>" for one in artifacts)
+    folder.mkdir()
+    (folder / "pom.xml").write_text(
+        f"<project><modelVersion>4.0.0</modelVersion>{names.format('dev.stowage', 'server', 1)}"
+        f"<dependencies>{needed}</dependencies></project>"
+    )
+    goal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
+    call("mvn", "--batch-mode", "--quiet", "--file", folder / "pom.xml", goal, f"-DoutputDirectory={folder}/libs")
     (folder / "java").write_text(f'#!/bin/sh\nexec {os.path.realpath(java)} {JAVA_FLAGS} "$@"\n')
     (folder / "java").chmod(0o755)
 
 
 def install_zookeeper(folder: pathlib.Path) -> None:
     """Debian's scripts read their settings from /etc, which pods do not see."""
-    java = shutil.which("java")
-    if not java or not ZOOKEEPER.is_dir():
-        sys.exit("error: ZooKeeper is missing. Type: sudo apt-get install zookeeper")
-    (folder / "bin").mkdir(parents=True)
+    if not ZOOKEEPER_SCRIPTS.is_dir():
+        sys.exit("error: ZooKeeper's scripts are missing. Type: sudo apt-get install zookeeper")
+    install_jars(folder, ZOOKEEPER)
+    (folder / "bin").mkdir()
     for script in ("zkServer.sh", "zkCli.sh"):
-        shutil.copy(ZOOKEEPER / script, folder / "bin")
-    write_java(folder, java)
+        shutil.copy(ZOOKEEPER_SCRIPTS / script, folder / "bin")
+    classes = ":".join(map(str, sorted(folder.glob("libs/*.jar"))))
     (folder / "bin/zkEnv.sh").write_text(
-        f"JAVA={folder}/java\nZOO_LOG_DIR=/tmp\nZOOCFGDIR=/conf\n"
-        "CLASSPATH=/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar\n"
+        f"JAVA={folder}/java\nZOO_LOG_DIR=/tmp\nZOOCFGDIR=/conf\nCLASSPATH={classes}\n"
     )
 
 
@@ -74,30 +94,15 @@ def install_nats(folder: pathlib.Path) -> None:
 
 
 def install_kafka(folder: pathlib.Path) -> None:
-    java = shutil.which("java")
-    if not java or not shutil.which("mvn"):
-        sys.exit("error: Kafka needs Java 25 and Maven 3.10. Put java and mvn on the PATH.")
-    downloads.say(f"installing {' '.join(KAFKA)}")
-    names = "<groupId>{}</groupId><artifactId>{}</artifactId><version>{}</version>"
-    needed = "".join(f"<dependency>{names.format(*one.split(':'))}</dependency>" for one in KAFKA)
-    folder.mkdir()
-    (folder / "pom.xml").write_text(
-        f"<project><modelVersion>4.0.0</modelVersion>{names.format('dev.stowage', 'kafka', 1)}"
-        f"<dependencies>{needed}</dependencies></project>"
-    )
-    goal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
-    call("mvn", "--batch-mode", "--quiet", "--file", folder / "pom.xml", goal, f"-DoutputDirectory={folder}/libs")
-    write_java(folder, java)
+    install_jars(folder, KAFKA)
 
 
 def install(name: str, folder: pathlib.Path) -> None:
-    if name == "zookeeper":
-        install_zookeeper(folder)
-        return
     if not downloads.allowed():
         sys.exit(f"error: {name} is not in the cache, and STOWAGE_DOWNLOAD is no. Unset it once.")
-    if name in ("nats", "kafka"):
-        (install_nats if name == "nats" else install_kafka)(folder)
+    installers = {"zookeeper": install_zookeeper, "nats": install_nats, "kafka": install_kafka}
+    if name in installers:
+        installers[name](folder)
         return
     downloads.say(f"installing {' '.join(CONDA.get(name, []) + PYPI.get(name, []))}")
     if name in CONDA:
@@ -130,7 +135,7 @@ def provide(name: str) -> pathlib.Path:
         pathlib.Path(os.environ.get("STOWAGE_CACHE") or pathlib.Path.home() / ".cache/stowage").resolve() / "databases"
     )
     cache.mkdir(parents=True, exist_ok=True)
-    others = {"zookeeper": JAVA_FLAGS, "nats": NATS, "kafka": (KAFKA, JAVA_FLAGS)}
+    others = {"zookeeper": (ZOOKEEPER, JAVA_FLAGS), "nats": NATS, "kafka": (KAFKA, JAVA_FLAGS)}
     contents = others.get(name, (CONDA.get(name), PYPI.get(name)))
     folder = cache / f"{name}-{hashlib.sha256(repr(contents).encode()).hexdigest()[:8]}"
     with open(f"{folder}.lock", "w") as lock:

@@ -177,7 +177,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: restore
-        image: docker.io/library/zookeeper:3.8.6
+        image: docker.io/library/zookeeper:3.9.7
         command: [bash, /scripts/restore.sh]
         env:
         # The name of a dump, such as 20260131T020000Z.tar.gz. The default is the newest one.

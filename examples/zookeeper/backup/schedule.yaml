@@ -160,10 +160,11 @@ data:
       printf '%s\n' authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider quorum.auth.enableSasl=true \
         "quorum.auth.learnerRequireSasl=$sends" "quorum.auth.serverRequireSasl=$requires" \
         "sessionRequireClientSASLAuth=$requires" >> "$1"
-      export SERVER_JVMFLAGS="-Djava.security.auth.login.config=/tmp/server.jaas ${SERVER_JVMFLAGS:-}"
+      # FIPS mode is on by default, and disables the mechanism DIGEST-MD5.
+      export SERVER_JVMFLAGS="-Dzookeeper.fips-mode=false -Djava.security.auth.login.config=/tmp/server.jaas ${SERVER_JVMFLAGS:-}"
     }
   backup.sh: |
-    # ZooKeeper 3.8 has no command that exports its data. So this starts a temporary server, which gets a snapshot from the leader.
+    # ZooKeeper exports its data only through the admin server, which is off. So this starts a temporary server, which gets a snapshot from the leader.
     # It is not in the ensemble's configuration, so it follows the leader without a vote.
     set -e
     . /scripts/dumps.sh
@@ -272,7 +273,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
           - name: backup
-            image: docker.io/library/zookeeper:3.8.6
+            image: docker.io/library/zookeeper:3.9.7
             command: [bash, /scripts/backup.sh]
             env:
             # The number of dumps to keep.

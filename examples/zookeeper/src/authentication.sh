@@ -32,5 +32,6 @@ configure_authentication() {
   printf '%s\n' authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider quorum.auth.enableSasl=true \
     "quorum.auth.learnerRequireSasl=$sends" "quorum.auth.serverRequireSasl=$requires" \
     "sessionRequireClientSASLAuth=$requires" >> "$1"
-  export SERVER_JVMFLAGS="-Djava.security.auth.login.config=/tmp/server.jaas ${SERVER_JVMFLAGS:-}"
+  # FIPS mode is on by default, and disables the mechanism DIGEST-MD5.
+  export SERVER_JVMFLAGS="-Dzookeeper.fips-mode=false -Djava.security.auth.login.config=/tmp/server.jaas ${SERVER_JVMFLAGS:-}"
 }

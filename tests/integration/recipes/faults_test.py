@@ -4,7 +4,7 @@ after another, and everything is read back. No acknowledged write may be lost, t
 group becomes Ready, at most after the step that a condition names. If clients cannot write for two minutes, the condition Available must be
 False. All systems run at the same time.
 
-tests/integration/recipes/faults_test.py BUILD [Faults | Partitions | ValkeyAlone | FormerValkey | BesideStatefulSets]
+tests/integration/recipes/faults_test.py BUILD [Faults | Partitions | ValkeyAlone | ZookeeperAlone | FormerValkey | BesideStatefulSets]
 
   STOWAGE_RECIPES           systems, of etcd valkey postgresql zookeeper (default: the first three)
   STOWAGE_FAULTS            the number of faults, or a schedule as a failed run prints it (default: SHORT below)
@@ -53,14 +53,16 @@ def suffer(nemesis: Nemesis, writers: list[Writer]) -> None:
     seconds, pause = time.monotonic() - began, writers[0].longest_pause()
     writers += nemesis.writers
     acknowledged = {number for writer in writers for number in list(writer.acknowledged)}
-    lost = sorted(acknowledged - writers[0].read())
+    lacking = {address: acknowledged - found for address, found in writers[0].read_each().items()}
+    lost = sorted(set().union(*lacking.values()))
     print(
         f"{time.strftime('%T')} {nemesis.namespace}, {nemesis.fault}: whole after {seconds:.0f} s, longest pause {pause.seconds:.1f} s, "
         f"{len(lost)} of {len(acknowledged)} writes lost, by hand: {nemesis.steps}, reported: {nemesis.reported or 'no outage'}",
         flush=True,
     )
     if lost:
-        raise AssertionError(f"{len(lost)} acknowledged writes are lost: {lost[:20]}")
+        counts = {address: len(numbers) for address, numbers in lacking.items()}
+        raise AssertionError(f"{len(lost)} acknowledged writes are lost: {lost[:20]}. The members lack: {counts}")
     if violations := [text for text in nemesis.cluster.violations if text.startswith(nemesis.namespace)]:
         raise AssertionError(violations[0])
 
@@ -123,6 +125,13 @@ class ValkeyAlone(Trial):
             "the refusal", lambda: "keep at least two members" in str(group.read()["status"]["conditions"]), PATIENCE
         )
         self.assertEqual(len(self.cluster.pods(group.namespace)), 2)
+
+
+class ZookeeperAlone(Trial):
+    def test_the_leader_fails_while_a_member_catches_up(self) -> None:
+        """ZooKeeper 3.8 can then elect that member (ZOOKEEPER-4394). It takes a race, so the fault is repeated."""
+        faults = "operator-away/leader/15/drain/4 operator-away/leader/15/drain/5 operator-away/leader/15/drain/6"
+        self.play([Group(self.cluster, "zookeeper")], schedule.parse(faults) * 6)
 
 
 class FormerValkey(Trial):

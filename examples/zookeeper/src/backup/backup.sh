@@ -1,5 +1,5 @@
 #!/bin/bash
-# ZooKeeper 3.8 has no command that exports its data. So this starts a temporary server, which gets a snapshot from the leader.
+# ZooKeeper exports its data only through the admin server, which is off. So this starts a temporary server, which gets a snapshot from the leader.
 # It is not in the ensemble's configuration, so it follows the leader without a vote.
 set -e
 # shellcheck source=examples/backup/dumps.sh
