@@ -112,17 +112,12 @@ class Writer:
 
     def read_each(self) -> dict[str, set[int]]:
         """Returns what each endpoint has, because one member can lack writes that the others have."""
-
-        def read_from(address: str) -> set[int]:
-            with contextlib.closing(self.client(address, 60)) as connection:
-                return connection.read()
-
-        def read_all(_: Any) -> dict[str, set[int]]:
-            if not (found := {address: read_from(address) for address in self.addresses()}):
-                raise OSError("the Service has no endpoint")
-            return found
-
-        return self.until_it_works(read_all)
+        found = {"any endpoint": self.read()}
+        for address in self.addresses():
+            # A StatefulSet's Service also selects replicas, which refuse this read.
+            with contextlib.suppress(Exception), contextlib.closing(self.client(address, 60)) as connection:
+                found[address] = connection.read()
+        return found
 
 
 def close(connection: Any) -> None:
