@@ -7,10 +7,13 @@ data:
   zoo.cfg: |
     dataDir=/data
     tickTime=2000
-    initLimit=10
+    # A member has this many ticks to load a snapshot. Others may wait as long for a new leader that fails meanwhile.
+    initLimit=30
     syncLimit=5
     # A follower tries five times to connect to a new leader. At the default of 100 ms, it gives up before a busy leader listens.
     leaderConnectDelayDuringRetryMs=500
+    # A member that is far behind gets a snapshot. The leader's log can have gaps, and ZooKeeper would copy them (ZOOKEEPER-2846).
+    snapshotSizeFactor=-1
     autopurge.purgeInterval=1
     standaloneEnabled=false
     reconfigEnabled=true

@@ -24,8 +24,10 @@ import unittest
 
 sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
 import manifests
+import network
 import schedule
 from api_server import wait_for
+from cluster import Object
 from nemesis import Nemesis, Outage
 from workloads import (
     PATIENCE,
@@ -132,6 +134,48 @@ class ZookeeperAlone(Trial):
         """ZooKeeper 3.8 can then elect that member (ZOOKEEPER-4394). It takes a race, so the fault is repeated."""
         faults = "operator-away/leader/15/drain/4 operator-away/leader/15/drain/5 operator-away/leader/15/drain/6"
         self.play([Group(self.cluster, "zookeeper")], schedule.parse(faults) * 6)
+
+    def test_a_leader_whose_log_has_a_gap_sends_all_writes(self) -> None:
+        """A member that catches up by a snapshot does not log the writes that it has missed (ZOOKEEPER-2846)."""
+
+        def start_new_logs_often(objects: list[Object]) -> None:
+            objects[0]["data"]["zoo.cfg"] += "snapCount=100\n"
+
+        group = Group(self.cluster, "zookeeper", change=start_new_logs_often)
+        create_all([group])
+        group.scale(5)
+        leader = group.members()[0]
+        # Among members with the same data, the highest ordinal wins an election.
+        *_, late, successor = (pod for pod in group.pods() if pod["metadata"]["name"] != leader["metadata"]["name"])
+
+        def write(pod: Object, numbers: range) -> bool:
+            with contextlib.closing(group.client(pod["status"]["podIP"], 10)) as connection:
+                connection.prepare()
+                for number in numbers:
+                    connection.write(number)
+            return True
+
+        def follows(pod: Object) -> bool:
+            with contextlib.suppress(Exception):
+                return write(pod, range(0))
+            return False
+
+        write(leader, range(10))
+        with network.cut_off([late]):
+            with network.cut_off([successor]):
+                write(leader, range(10, 1000))  # ZooKeeper keeps the last 500 writes in memory.
+                wait_for("the successor gives up its leader", lambda: not follows(successor), PATIENCE)
+            wait_for("the successor has caught up", lambda: follows(successor), PATIENCE)
+            write(successor, range(1000, 1010))
+            self.cluster.kubectl("delete", "pod", leader["metadata"]["name"], "--namespace", group.namespace)
+            wait_for(
+                "the successor leads",
+                lambda: group.members()[0]["metadata"]["uid"] == successor["metadata"]["uid"],
+                PATIENCE,
+            )
+        group.await_rest()
+        with contextlib.closing(group.client(late["status"]["podIP"], 60)) as connection:
+            self.assertEqual(len(connection.read()), 1010)
 
 
 class FormerValkey(Trial):
