@@ -61,6 +61,8 @@ data:
         # The WAL that the primary keeps for a standby that is down. Without a limit it fills the volume.
         max_slot_wal_keep_size: 4GB
       basebackup: {checkpoint: fast}
+      # A pod that stops during pg_rewind leaves data that cannot be rewound again. Patroni deletes it only if it reaches the primary.
+      remove_data_directory_on_rewind_failure: true
       authentication:
         superuser: {username: postgres}
         replication: {username: standby}
@@ -143,7 +145,7 @@ data:
                 case SetAside():
                     volume.set_aside(self.data, "the creation of the database was interrupted")
                 case CloneAgain():
-                    volume.clear_incomplete(self.data)
+                    volume.clear_incomplete(self.data, group)
                 case _:
                     scope.forget_copied_addresses()
                     volume.prepare(self.data)
@@ -466,7 +468,10 @@ data:
                 return Wait(f"waiting for {name} to start, because its volume may have data")
         for name, one in facts.members.items():
             if one.database == DAMAGED:
-                return Wait(f"the data of {name} is incomplete: it has no global/pg_control. Restore its volume again")
+                return Wait(
+                    f"the data of {name} is incomplete: it has no global/pg_control, or pg_basebackup has not finished. "
+                    "Restore its volume again"
+                )
         if facts.restore_job:
             return Wait(
                 f"waiting for the Job {facts.restore_job}. If its pod cannot mount the volume, hibernate the group until "
@@ -730,6 +735,9 @@ data:
 
     def database(data: pathlib.Path) -> str:
         """Returns the system identifier, which is the first field of pg_control."""
+        # pg_basebackup renames its manifest after its fsync. Until then, a power loss can damage any file.
+        if (data / "backup_label").exists() and (data / "backup_manifest.tmp").exists():
+            return DAMAGED
         control = data / "global/pg_control"
         if control.exists() and (identifier := int.from_bytes(control.read_bytes()[:8], sys.byteorder)):
             return str(identifier)
@@ -800,14 +808,14 @@ data:
             subprocess.run(["pg_ctl", "-D", data, f"--timeout={seconds}", *action], check=False)
 
 
-    def clear_incomplete(data: pathlib.Path) -> None:
+    def clear_incomplete(data: pathlib.Path, group: str) -> None:
         """Deletes a part of a clone, because the volume may not hold two copies. Other data may be somebody's last copy."""
-        # pg_basebackup writes backup_label first, and pg_control last.
-        if (data / "backup_label").exists():
+        # pg_basebackup writes backup_label first, and the group is recorded before Patroni starts it.
+        if (data / "backup_label").exists() and recorded_group(data) == group:
             print("the clone of the primary was interrupted, so it starts again", flush=True)
             shutil.rmtree(data)
         else:
-            set_aside(data, "global/pg_control is missing")
+            set_aside(data, "the data directory is incomplete")
 
 
     def set_aside(data: pathlib.Path, reason: str) -> None:

@@ -25,6 +25,7 @@ from workloads import PATIENCE, Group, clients_of, open_cluster, start_nodes
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
 SEED = r"kubectl exec (\S+) [^;]*? sh /recipe/seed.sh"
+STREAMING = "SELECT 1 FROM pg_stat_replication WHERE state = 'streaming' AND application_name LIKE 'orders%'"
 
 
 def await_message(group: Group, pattern: str) -> re.Match[str]:
@@ -154,18 +155,45 @@ class Postgresql(unittest.TestCase):
         name, node = standby["metadata"]["name"], standby["spec"]["nodeName"]
         _, folder = self.cluster.volume(group.namespace, f"data-{name}")
         control, before = folder / "pgdata/global/pg_control", len(list(folder.glob("pgdata.*")))
-        streaming = "SELECT 1 FROM pg_stat_replication WHERE state = 'streaming' AND application_name LIKE 'orders%'"
-        # Only what pg_basebackup has left is deleted.
-        for is_clone, kept in ((True, 0), (False, 1)):
+        leftover = folder / "pgdata/leftover"
+        # Only what pg_basebackup has left in this group is deleted. The second clone lacks just its last fsync.
+        for has_control, written, kept in (
+            (False, ["pgdata/backup_label"], 0),
+            (True, ["pgdata/backup_label", "pgdata/backup_manifest.tmp"], 0),
+            (False, [], 1),
+            (False, ["pgdata/backup_label", "group"], 2),
+        ):
             self.cluster.tell_nodes("nodes", node, "kill")
-            control.unlink()
-            if is_clone:
-                (folder / "pgdata/backup_label").touch()
+            if not has_control:
+                control.unlink()
+            for file in (leftover, *(folder / file for file in written)):
+                file.write_text("other")
             self.cluster.tell_nodes("nodes", node, "restore")
-            wait_for("the standby has cloned the primary", control.exists, PATIENCE)
-            wait_for("the standby streams again", lambda: len(query(group, streaming)) == 2, PATIENCE, 1)
+            wait_for("the standby has cloned the primary", lambda: not leftover.exists() and control.exists(), PATIENCE)
+            wait_for("the standby streams again", lambda: len(query(group, STREAMING)) == 2, PATIENCE, 1)
             group.await_rest()
             self.assertEqual(len(list(folder.glob("pgdata.*"))), before + kept)
+
+    def test_former_primary_that_cannot_be_rewound_clones_the_new_one(self) -> None:
+        """The volume lacks WAL that pg_rewind needs, as it does after an interrupted attempt."""
+        group = self.group
+        group.apply()
+        written, former = write_some(group), group.members()[0]
+        name, node = former["metadata"]["name"], former["spec"]["nodeName"]
+        _, folder = self.cluster.volume(group.namespace, f"data-{name}")
+        with network.cut_off([former]):
+            for statement in ("SELECT pg_switch_wal()", "CHECKPOINT") * 2:
+                query(group, statement, former)
+            (needed,) = query(group, "SELECT redo_wal_file FROM pg_control_checkpoint()", former)
+            self.cluster.tell_nodes("nodes", node, "kill")
+            wait_for("a failover", lambda: group.members()[0]["metadata"]["name"] != name, PATIENCE, 1)
+        for segment in folder.glob("pgdata/pg_wal/" + "[0-9A-F]" * 24):
+            if segment.name < needed:
+                segment.unlink()
+        self.cluster.tell_nodes("nodes", node, "restore")
+        wait_for("both standbys stream", lambda: len(query(group, STREAMING)) == 2, PATIENCE, 1)
+        group.await_rest()
+        self.assertLessEqual(written, group.writer.read())
 
     def test_copy_with_a_subscription_waits(self) -> None:
         group, copy = self.group, Group(self.cluster, "postgresql", "orders", "subscriber", replicas=1)

@@ -183,7 +183,10 @@ def start_without_data(facts: Facts) -> Decision:
             return Wait(f"waiting for {name} to start, because its volume may have data")
     for name, one in facts.members.items():
         if one.database == DAMAGED:
-            return Wait(f"the data of {name} is incomplete: it has no global/pg_control. Restore its volume again")
+            return Wait(
+                f"the data of {name} is incomplete: it has no global/pg_control, or pg_basebackup has not finished. "
+                "Restore its volume again"
+            )
     if facts.restore_job:
         return Wait(
             f"waiting for the Job {facts.restore_job}. If its pod cannot mount the volume, hibernate the group until "

@@ -72,7 +72,7 @@ class Startup:
             case SetAside():
                 volume.set_aside(self.data, "the creation of the database was interrupted")
             case CloneAgain():
-                volume.clear_incomplete(self.data)
+                volume.clear_incomplete(self.data, group)
             case _:
                 scope.forget_copied_addresses()
                 volume.prepare(self.data)

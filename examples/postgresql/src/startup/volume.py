@@ -17,6 +17,9 @@ IN_PRODUCTION = 6  # The state that pg_control has while a primary is running.
 
 def database(data: pathlib.Path) -> str:
     """Returns the system identifier, which is the first field of pg_control."""
+    # pg_basebackup renames its manifest after its fsync. Until then, a power loss can damage any file.
+    if (data / "backup_label").exists() and (data / "backup_manifest.tmp").exists():
+        return DAMAGED
     control = data / "global/pg_control"
     if control.exists() and (identifier := int.from_bytes(control.read_bytes()[:8], sys.byteorder)):
         return str(identifier)
@@ -87,14 +90,14 @@ def recover_as_standby(data: pathlib.Path, seconds: int) -> None:
         subprocess.run(["pg_ctl", "-D", data, f"--timeout={seconds}", *action], check=False)
 
 
-def clear_incomplete(data: pathlib.Path) -> None:
+def clear_incomplete(data: pathlib.Path, group: str) -> None:
     """Deletes a part of a clone, because the volume may not hold two copies. Other data may be somebody's last copy."""
-    # pg_basebackup writes backup_label first, and pg_control last.
-    if (data / "backup_label").exists():
+    # pg_basebackup writes backup_label first, and the group is recorded before Patroni starts it.
+    if (data / "backup_label").exists() and recorded_group(data) == group:
         print("the clone of the primary was interrupted, so it starts again", flush=True)
         shutil.rmtree(data)
     else:
-        set_aside(data, "global/pg_control is missing")
+        set_aside(data, "the data directory is incomplete")
 
 
 def set_aside(data: pathlib.Path, reason: str) -> None:
